@@ -28,6 +28,7 @@ What you can restore with --only:
   iam              users and service accounts; restarts Bouncer and Admin Router
   marathon         all Marathon apps and pods
   marathon:/ID     one app, or the apps and pods of one group
+  service:NAME     the instances and volumes of one app (/ID) or SDK service
   metronome        all Metronome jobs
 
 With --node, zookeeper and replicated-log rebuild a single master or member from the others. That needs no backup and loses nothing.

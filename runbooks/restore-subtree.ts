@@ -1,45 +1,120 @@
-// Restores a subtree of ZooKeeper while it runs.
+// Restores a subtree of ZooKeeper while it runs. The schedulers whose znodes change are stopped meanwhile.
 
-import type { SubtreeRestore } from '../src/plan/actions/restore.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
-import type { StoppedApplication } from '../src/plan/checks.ts'
+import { formatFullList } from '../src/base/text/format.ts'
+import type { PinnedBackupObject } from '../src/plan/actions/backup.ts'
+import type { StoppedSchedulers, SubtreeRestore } from '../src/plan/actions/restore.ts'
+import type { Action } from '../src/plan/actions.ts'
+import { forbidOverride, gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
+import type { AwaitedServices, Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { type Note, toPlanNotes } from '../src/plan/notes.ts'
-import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
+import { type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
+import type { AcceptedRisk, DuringBlock, Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import type { VolumeGuard } from '../src/plan/volumes.ts'
 import { resumablePlanFields } from './common.ts'
-import { applicationsStoppedGates, zookeeperQuorumGate } from './gates.ts'
-import { keepVolumesParts } from './volumes.ts'
+import { applicationsStoppedGates, noDeploymentsGate, zookeeperQuorumGate } from './gates.ts'
+import { servicesReturnGate } from './restore-zookeeper.ts'
+import { keepVolumesParts, volumesKeptGates } from './volumes.ts'
 
-export interface ClusterAndMasterNames {
+export interface RestoreSubtreeOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
+  readonly restore: SubtreeRestore
+  readonly notes: readonly Note[]
+  readonly accepted: readonly AcceptedRisk[]
+  readonly timeouts: Readonly<Record<'cluster' | 'master' | 'agent', GateTiming>>
+  readonly stoppedApps?: readonly StoppedApplication[]
+  readonly volumes?: VolumeGuard | undefined
+  /** True if the path has znodes of a scheduler, whether or not they change. */
+  readonly touchesScheduler?: boolean
+  readonly stop?: StoppedSchedulers | undefined
+  /** The definitions from which the app in `stop` gets its own. */
+  readonly settings?: PinnedBackupObject | undefined
+  readonly awaited?: AwaitedServices | undefined
+  /** The app, pod or SDK service, if the path stands for one. */
+  readonly service?: string | undefined
 }
 
-export function buildRestoreSubtreePlan(
-  { cluster, masters }: ClusterAndMasterNames,
-  subtreeRestoreParams: SubtreeRestore,
-  previewNotes: readonly Note[],
-  acceptedRisks: readonly AcceptedRisk[],
-  timing: GateTiming,
-  stoppedClientApps: readonly StoppedApplication[] = [],
-  volumes?: VolumeGuard,
-): DcosPlan {
-  const { path, into, source } = subtreeRestoreParams
-  const restoredPathText = into === path ? path : `${path} into ${into}`
+const schedulerNames = { marathon: 'Marathon', metronome: 'Metronome' } as const
+
+const listMasterSchedulers = (stop: StoppedSchedulers | undefined) => [
+  ...new Set(stop?.units.map(({ scheduler }) => scheduler)),
+]
+
+const nameStopped = (stop: StoppedSchedulers): string =>
+  formatFullList([
+    ...listMasterSchedulers(stop).map(scheduler => schedulerNames[scheduler]),
+    ...(stop.app ? [`the scheduler ${stop.app.id}`] : []),
+  ])
+
+export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPlan {
+  const { cluster, masters, restore, timeouts, volumes, stop, awaited, service } = options
+  const { path, into, source } = restore
+  const subject = service ? `the service ${service}` : into === path ? path : `${path} into ${into}`
+  const stoppedGate = gate(
+    'schedulers-stopped',
+    'No scheduler runs whose znodes change',
+    { ask: 'schedulers-stopped', ...restore },
+    { ...timeouts.cluster, every: Math.min(timeouts.cluster.every, 2), steady: 0 },
+  )
+  const matches = { ask: 'subtree-as-backup', ...restore, ...(stop && { afterStop: stopStepId }) } as const
+  const writing = omitFalse<Step<Action> | Gate<Check>>(
+    options.touchesScheduler === true &&
+      forbidOverride('a scheduler that runs would go on with the data in its memory', stoppedGate),
+    // Until its stop, a scheduler may have created another volume.
+    ...(stop ? volumesKeptGates('volumes-after-stop', volumes, timeouts.cluster) : []),
+    ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
+    step('restore', `Restore ${subject}`, { do: 'restore-subtree', ...restore }),
+    gate('as-backup', `${service ?? into} matches the backup`, matches, timeouts.cluster),
+  )
   return {
     ...resumablePlanFields('restore', cluster),
-    title: `Restore ${restoredPathText} of ${cluster.name} from ${source.backup}`,
-    notes: toPlanNotes(previewNotes),
-    accepted: acceptedRisks,
+    title: `Restore ${subject} of ${cluster.name} from ${source.backup}`,
+    notes: toPlanNotes([
+      ...options.notes,
+      ...(stop
+        ? [stopNote(`Stops ${nameStopped(stop)} while the znodes change. Tasks keep running, but none is replaced.`)]
+        : []),
+    ]),
+    accepted: options.accepted,
     stages: nonEmptyStages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
+      stage('preflight', 'Check that ZooKeeper has a quorum', [
+        zookeeperQuorumGate(masters, timeouts.cluster),
+        // A new leader would go on with it, and with its definition of the app.
+        ...(restore.app && stop ? [noDeploymentsGate(timeouts.cluster, [restore.app.id])] : []),
+      ]),
       stage('subtree', 'Restore the subtree', [
-        ...keepVolumesParts(volumes, timing),
-        ...applicationsStoppedGates(stoppedClientApps, timing),
-        step('restore', `Restore ${restoredPathText}`, { do: 'restore-subtree', ...subtreeRestoreParams }),
-        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtreeRestoreParams }, timing),
+        ...keepVolumesParts(volumes, timeouts.cluster),
+        ...(stop ? [whileStopped(stop, writing, options)] : writing),
+      ]),
+      stage('after', 'Check the restored cluster', [
+        ...listMasterSchedulers(stop).map(name =>
+          gate(`${name}-answers`, `${schedulerNames[name]} answers`, { ask: `${name}-answers` }, timeouts.master),
+        ),
+        ...(awaited ? [servicesReturnGate(awaited, timeouts)] : []),
       ]),
     ),
   }
 }
+
+const stopStepId = 'subtree/stop' as const
+
+const whileStopped = (
+  stop: StoppedSchedulers,
+  parts: readonly (Step<Action> | Gate<Check>)[],
+  { timeouts, settings }: RestoreSubtreeOptions,
+): DuringBlock<Action, Check> => ({
+  kind: 'during',
+  id: 'subtree/while-stopped',
+  title: `Without ${nameStopped(stop)}`,
+  open: step(stopStepId, `Stop ${nameStopped(stop)}`, {
+    do: 'stop-schedulers',
+    ...stop,
+    backAfter: timeouts.cluster.within + timeouts.master.within,
+  }),
+  parts: parts.map(part => ({ ...part, id: `subtree/${part.id}` })),
+  close: step('subtree/start', `Start ${nameStopped(stop)}`, {
+    do: 'start-schedulers',
+    ...stop,
+    ...(settings && { settings }),
+  }),
+})

@@ -3,7 +3,7 @@
 import type { RestoredDataKind } from '../src/plan/actions/restore.ts'
 import type { Action, ZookeeperImageAction } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
-import type { Check, StoppedApplication } from '../src/plan/checks.ts'
+import type { AwaitedServices, Check, StoppedApplication } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { toPlanNotes } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, NodeName, Stage, Step } from '../src/plan/types.ts'
@@ -29,20 +29,24 @@ export interface ReplaceMasterDataOptions extends BasePlanOptions {
 }
 
 export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
+  readonly timeouts: ReplaceMasterDataOptions['timeouts'] & { readonly agent?: GateTiming }
   readonly action: ZookeeperImageAction
   readonly stoppedApps?: readonly StoppedApplication[]
   readonly volumes?: VolumeGuard | undefined
   /** The agents that the restore has deactivated which this one undoes. */
   readonly activate?: VolumeGuard['deactivate']
-  /** The apps that ran in the restored data. */
-  readonly apps?: Extract<Check, { ask: 'apps-restarted' }>['apps']
+  readonly awaited?: AwaitedServices | undefined
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
 
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
-  const { masters, version: dcosVersion, timeouts, action, volumes, activate = [], apps = [] } = options
-  const appsGate = (id: string, title: string, wanted: typeof apps) =>
-    gate(id, title, { ask: 'apps-restarted', apps: wanted }, timeouts.cluster)
+  const { masters, version: dcosVersion, timeouts, action, volumes, activate = [], awaited = { apps: [] } } = options
+  const newerTasksGate = gate(
+    'newer-tasks',
+    'Marathon has ended the newer tasks',
+    { ask: 'apps-restarted', apps: [] },
+    timeouts.cluster,
+  )
   const activation = activate.flatMap(({ node, id }) => [
     step(`activate-${node}`, `Activate ${node}`, { do: 'activate-agent', node, id }),
     agentActiveGate(`${node}-active`, node, id, timeouts.master),
@@ -76,18 +80,24 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         ...mesosHealthyGates(masters, 'all-known', timeouts.master),
         gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, timeouts.master),
         // A scheduler that has started since still has the other state in its memory, and would destroy volumes by that.
-        ...(activate.length > 0
-          ? [appsGate('newer-tasks', 'Marathon has ended the newer tasks', []), ...activation]
-          : []),
-        appsGate(
-          'apps',
-          'The apps run again',
-          apps.filter(({ id }) => volumes?.stayDown !== 'all' && !volumes?.stayDown.includes(id)),
-        ),
+        ...(activate.length > 0 ? [newerTasksGate, ...activation] : []),
+        servicesReturnGate(awaited, timeouts),
       ]),
     ),
   }
 }
+
+/** A service such as Kafka needs minutes. Without the tasks from before, it only warns, and so waits less. */
+export const servicesReturnGate = (
+  awaited: AwaitedServices,
+  timeouts: RestoreZookeeperOptions['timeouts'],
+): Gate<Check> =>
+  gate(
+    'apps',
+    'The services run again',
+    { ask: 'apps-restarted', ...awaited },
+    (awaited.served?.length && timeouts.agent) || timeouts.cluster,
+  )
 
 type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 

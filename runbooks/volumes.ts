@@ -19,12 +19,19 @@ export const keepVolumesParts = (
       keepsVolumes: true,
     }),
   ),
-  ...(guard?.check
+  ...volumesKeptGates('volumes', guard, timing),
+]
+
+export const volumesKeptGates = (
+  id: string,
+  guard: VolumeGuard | undefined,
+  timing: GateTiming,
+): readonly Gate<Check>[] =>
+  guard?.check
     ? [
         forbidOverride(
           'a volume is the only copy of its data',
-          gate('volumes', 'No persistent volume is lost without your word', guard.check, { ...timing, steady: 0 }),
+          gate(id, 'No persistent volume is lost without your word', guard.check, { ...timing, steady: 0 }),
         ),
       ]
-    : []),
-]
+    : []

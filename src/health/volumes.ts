@@ -2,18 +2,16 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { formatShortList } from '../base/text/format.ts'
-import { type ShellCommand, type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
+import { type ShellCommand, type Suggestion, shell, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { marathonPort } from '../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { compareVolumes, type UnknownVolume, type WaitingInstance } from '../cluster/dcos/volumes.ts'
 import { fetchSummaryFromLeader } from '../cluster/discovery/frameworks.ts'
-import {
-  fetchVolumes,
-  findVolumesNotLoaded,
-  readLiveSchedulerZnodes,
-  walkSchedulerZnodes,
-} from '../cluster/discovery/volumes.ts'
+import { fetchVolumes, readLiveSchedulerZnodes, walkSchedulerZnodes } from '../cluster/discovery/volumes.ts'
+import { getRunsFolder, listRuns } from '../engine/runs.ts'
+import type { RunState } from '../engine/state.ts'
+import { findBackupBeforeRestore } from '../operations/restore/way-back.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { loseVolumesRisk } from '../plan/volumes.ts'
 import { findRestoreToUndo } from './restore-to-undo.ts'
@@ -38,13 +36,8 @@ async function lookOnce(ctx: ClusterContext) {
   // Where no volume is left to lose, other checks say that ZooKeeper is down, and which apps lack instances.
   const znodes =
     seen.volumes.length > 0 ? await readLiveSchedulerZnodes(ctx) : await walkSchedulerZnodes(ctx).catch(() => [])
-  const { destroyed, orphaned, waiting, bound } = compareVolumes(seen, znodes ?? [])
-  const notLoaded = await findVolumesNotLoaded(
-    ctx,
-    seen.volumes.filter(({ isDeactivated }) => isDeactivated),
-    bound,
-  )
-  const unknown = [...destroyed.filter(({ isReleased }) => !isReleased), ...notLoaded, ...orphaned]
+  const { destroyed, orphaned, waiting } = compareVolumes(seen, znodes ?? [])
+  const unknown = [...destroyed.filter(({ isReleased }) => !isReleased), ...orphaned]
   return { volumeCount: seen.volumes.length, silentNodes: seen.silent.map(({ node }) => node), unknown, waiting }
 }
 
@@ -63,20 +56,18 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
     ({ id, root, frameworkId = '' }) =>
       first.unknown.some(other => other.id === id) && (root || !connectedIds.includes(frameworkId)),
   )
-  const restore =
-    unknown.length > 0
-      ? await findRestoreToUndo(
-          ctx,
-          unknown.map(({ node }) => node),
-        )
-      : undefined
+  const restores = unknown.length > 0 ? await listRestoresThatKept(ctx) : []
+  const nodes = unknown.map(({ node }) => node)
+  const toUndo = unknown.length > 0 ? await findRestoreToUndo(ctx, nodes) : undefined
+  // An empty volume would be in the way of the one that is kept.
+  const lost = waiting.filter(({ service }) => !unknown.some(volume => volume.service === service))
   const causes = omitFalse<VolumeCause>(
     ...[...Map.groupBy(unknown, getSituation)].map(
-      ([situation, volumes]) => describeUnknown(volumes, ctx, restore)[situation],
+      ([situation, volumes]) => describeUnknown(volumes, restores, toUndo)[situation],
     ),
     waiting.length > 0 && {
       says: `Instances of ${listServices(waiting)} wait for a persistent volume that no agent has.`,
-      next: waiting.slice(0, 3).map(instance => suggestEmptyStart(instance, ctx)),
+      next: lost.slice(0, 3).map(instance => suggestEmptyStart(instance, ctx)),
     },
   )
   return {
@@ -88,8 +79,8 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
   }
 }
 
-const getSituation = ({ root, isNotLoaded, isDeactivated }: UnknownVolume) =>
-  isNotLoaded ? 'notLoaded' : root === undefined ? 'orphaned' : isDeactivated ? 'kept' : 'offered'
+const getSituation = ({ root, isDeactivated }: UnknownVolume) =>
+  root === undefined ? 'orphaned' : isDeactivated ? 'kept' : 'offered'
 
 const listServices = (items: readonly WaitingInstance[]): string =>
   formatShortList([...new Set(items.map(({ service }) => service))])
@@ -99,23 +90,46 @@ function deleteInMarathon({ file }: ClusterContext, path: string): ShellCommand 
   return shell`dcosctl node exec ${name} -- curl -sS -X DELETE ${`${address}:${marathonPort}${path}`} --noproxy ${address}`
 }
 
+/** Returns the runs of this host that have left volumes without their instances, the newest first. */
+async function listRestoresThatKept({ file }: ClusterContext): Promise<readonly RunState[]> {
+  const runs = await listRuns(getRunsFolder(process.env, file.cluster.name)).catch(() => [])
+  return runs.flatMap(run => ('state' in run && run.state.plan.keptVolumes ? run.state : [])).toReversed()
+}
+
+/** Returns a command for each service. */
+function listWaysToKeep(volumes: readonly UnknownVolume[], restores: readonly RunState[]): readonly Suggestion[] {
+  const found = volumes.map(volume => {
+    const findIn = ({ plan }: RunState) => plan.keptVolumes?.find(({ id }) => id === volume.id)
+    const restore = restores.find(findIn)
+    return { ...volume, restore, service: (restore && findIn(restore)?.service) ?? volume.service }
+  })
+  const commands = found.flatMap(({ service, root, app, restore }) => {
+    // Without a scheduler, only a restore says that the service is still wanted.
+    if (root === undefined && (!restore || app !== undefined)) return []
+    const { backup, flags = [] } = (restore && findBackupBeforeRestore(restore)) ?? {}
+    const scope = app && root !== '/marathon' ? [`path:${root}`, '--how', 'mirror'] : [`service:${service}`]
+    return suggest`give ${service} its volumes back${backup ? '' : ', from a backup that has them'}:  dcosctl restore ${backup ?? 'BACKUP'} --only ${scope} ${flags}`
+  })
+  return uniqueSuggestions(commands)
+}
+
 function describeUnknown(
   volumes: readonly UnknownVolume[],
-  ctx: ClusterContext,
-  restore: string | undefined,
+  restores: readonly RunState[],
+  toUndo: string | undefined,
 ): Record<ReturnType<typeof getSituation>, VolumeCause> {
   const nodes = [...new Set(volumes.map(({ node }) => node))]
   const subject = `persistent volumes of ${formatShortList([...new Set(volumes.map(({ service, node }) => `${service} on ${node}`))])}`
   const onActivation = `It destroys them as soon as you activate ${formatShortList(nodes)}.`
-  const waysToKeep = [
-    ...(restore ? [suggest`undo the restore:  dcosctl run rollback ${restore}`] : []),
-    'to keep both the restore and a volume, see "Persistent volumes" in the manual',
-  ]
+  const waysToKeep = listWaysToKeep(volumes, restores)
+  const undo = toUndo ? [suggest`or undo the whole restore:  dcosctl run rollback ${toUndo}`] : []
   return {
     kept: {
       says: `The scheduler does not know the ${subject}, after a restore or a deletion. ${onActivation}`,
       next: [
         ...waysToKeep,
+        suggest`afterwards, let them start:  dcosctl node activate ${nodes}`,
+        ...undo,
         suggest`or, if you don't need the data:  dcosctl node activate ${nodes} --accept ${loseVolumesRisk} --reason '…'`,
       ],
     },
@@ -124,15 +138,12 @@ function describeUnknown(
       next: [
         suggest`if you need the data, end the tasks there and stop the offers:  dcosctl node drain ${nodes}`,
         ...waysToKeep,
+        ...undo,
       ],
-    },
-    notLoaded: {
-      says: `Marathon has not read the restored instances for the ${subject}. ${onActivation}`,
-      next: [suggest`let another Marathon lead, which reads them:  ${deleteInMarathon(ctx, '/v2/leader')}`],
     },
     orphaned: {
       says: `No scheduler has the ${subject}. They stay reserved.`,
-      next: [suggest`see what is reserved, and how to free it:  dcosctl frameworks list`],
+      next: [...waysToKeep, ...undo, suggest`see what is reserved, and how to free it:  dcosctl frameworks list`],
     },
   }
 }

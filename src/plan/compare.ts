@@ -263,11 +263,11 @@ const isRecord = (value: unknown): value is Fields =>
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
   const savedZxidByPartId = new Map<string, string>()
-  for (const savedPart of listTopLevelParts(savedPlan)) {
+  for (const savedPart of listTopLevelParts(savedPlan).flatMap(flattenPart)) {
     const savedZxidLimit = limitOf(savedPart)
     if (savedZxidLimit !== undefined) savedZxidByPartId.set(savedPart.id, savedZxidLimit)
   }
-  const capRemovesUpTo = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
+  const capRemovesUpTo = (part: Step<Action> | Gate<Check>): Step<Action> | Gate<Check> => {
     const savedZxid = savedZxidByPartId.get(part.id)
     const freshZxid = limitOf(part)
     if (savedZxid === undefined || freshZxid === undefined || BigInt(savedZxid) >= BigInt(freshZxid)) return part
@@ -279,7 +279,11 @@ export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: D
       return { ...part, check: { ...part.check, removesUpTo: savedZxid } }
     return part
   }
-  return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(capRemovesUpTo) })) }
+  const cap = (part: DcosPart): DcosPart => {
+    if (part.kind === 'during') return { ...part, parts: part.parts.map(capRemovesUpTo) }
+    return part.kind === 'rolling' ? part : capRemovesUpTo(part)
+  }
+  return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(cap) })) }
 }
 
 function limitOf(anyPart: PlanPart<Action, Check>): string | undefined {

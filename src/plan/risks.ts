@@ -22,6 +22,8 @@ export interface Risk {
   readonly ways?: readonly Suggestion[]
 }
 
+/** Let schedulers end the tasks that the restored data does not know. */
+export const endNewerTasksRisk = 'end-newer-tasks'
 export const appOutageRisk = 'app-outage'
 /** @param service the id of an app or pod, or the name of a framework */
 export const getAppOutageRisk = (service: string): string => `${appOutageRisk}:${service}`

@@ -118,6 +118,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     until: z.iso.datetime().exactOptional(),
     possibleStops: z.array(plannedStopSchema).exactOptional(),
     plannedStops: z.array(plannedStopSchema).exactOptional(),
+    keptVolumes: z.array(z.strictObject({ id: singleLineSchema, service: singleLineSchema })).exactOptional(),
     alreadyUpgraded: z.array(nodeNameSchema).exactOptional(),
     locations: z
       .record(

@@ -277,6 +277,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly locations?: Readonly<Record<NodeName, ContainerLocation>>
   /** What a rollout of DC/OS begins to watch. */
   readonly watched?: WatchedAtStart
+  /** The volumes that a restore keeps, and that their schedulers know only before it. */
+  readonly keptVolumes?: readonly { readonly id: string; readonly service: string }[]
   /** The release of dcosctl that made it. */
   readonly release?: string
   readonly stages: readonly Stage<A, C>[]
@@ -332,6 +334,8 @@ const verdictFieldsSchema = z.object({
   remedy: storedSuggestionSchema.exactOptional(),
   /** Apps that have vanished, perhaps without anybody deleting them. */
   deleted: z.array(z.string()).exactOptional(),
+  /** The services that served before a restore, and lack instances. The run then ends with an error. */
+  down: z.array(z.string()).exactOptional(),
   /** A name for each failure, without ages or sizes. An override accepts exactly these, as does a pass. */
   differences: z.array(z.string()).exactOptional(),
   /** Set if the names hold only at this gate. Otherwise every gate of the run knows them. */

@@ -28,7 +28,20 @@ const schedulerZnodeSchema = z.strictObject({
   /** Marathon's last task. An instance without one may not have its volumes yet. */
   task: singleLineSchema.exactOptional(),
 })
-export type SchedulerZnode = Immutable<z.infer<typeof schedulerZnodeSchema>>
+
+/** With what only planning needs. */
+export type SchedulerZnode = Immutable<z.infer<typeof schedulerZnodeSchema>> & {
+  /** The tasks of an instance that has not ended. Its scheduler ends all others. */
+  readonly taskIds?: readonly string[]
+  /** The format of Marathon's state, such as `1.10.0`. */
+  readonly storageVersion?: string
+}
+
+/** An instance without volumes would only make the plan larger. */
+export const toPlannedZnodes = (znodes: readonly SchedulerZnode[]): readonly SchedulerZnode[] =>
+  znodes
+    .map(({ taskIds: _tasks, storageVersion: _version, ...znode }) => znode)
+    .filter(znode => Object.keys(znode).length > 2)
 
 /** The znodes of schedulers in a backup, and how they are restored. */
 export const restoredZnodesSchema = z.strictObject({
@@ -38,7 +51,9 @@ export const restoredZnodesSchema = z.strictObject({
   /** When they were saved. An agent that has been unreachable for longer has no newer volume. */
   savedAt: z.iso.datetime().exactOptional(),
 })
-export type RestoredZnodes = Immutable<z.infer<typeof restoredZnodesSchema>>
+export type RestoredZnodes = Omit<Immutable<z.infer<typeof restoredZnodesSchema>>, 'znodes'> & {
+  readonly znodes: readonly SchedulerZnode[]
+}
 
 /** What a plan does about volumes. */
 export interface VolumeGuard {
@@ -46,6 +61,4 @@ export interface VolumeGuard {
   readonly check:
     | { readonly ask: 'volumes-kept'; readonly restored: RestoredZnodes; readonly accepted: readonly string[] }
     | undefined
-  /** The services that can't be waited for. */
-  readonly stayDown: readonly string[] | 'all'
 }

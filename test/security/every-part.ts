@@ -31,6 +31,7 @@ const source: PinnedBackupObject = {
 }
 const script = { url: 'http://bootstrap.example/dcos_node_upgrade.sh', sha256, from: '2.1.1', to: '2.2.1' }
 const masters = ['m1']
+const schedulers = { units: [{ node: 'm1', scheduler: 'marathon' }], app: { id: '/kafka', instances: 1 } } as const
 const subtree: SubtreeRestore = {
   source,
   at: '0x10',
@@ -103,7 +104,13 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'copy-backup': { do: 'copy-backup', to: ['offsite'], takenBy: 'backup-2/take' },
   'copy-stopped': { do: 'copy-stopped', node: 'm1', service: 'zookeeper' },
   'start-again': { do: 'start-again', node: 'm1', service: 'zookeeper' },
-  'restore-subtree': { do: 'restore-subtree', ...subtree },
+  'restore-subtree': {
+    do: 'restore-subtree',
+    ...subtree,
+    app: { id: '/db', drops: ['/marathon/state/instance/1/db'] },
+  },
+  'stop-schedulers': { do: 'stop-schedulers', ...schedulers, backAfter: 900 },
+  'start-schedulers': { do: 'start-schedulers', ...schedulers, settings: subtree.source },
   'upgrade-node': { do: 'upgrade-node', node: 'm1', role: 'master', script },
   'rehearse-node': { do: 'rehearse-node', node: 'm1', script },
   'install-node': {
@@ -361,7 +368,9 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
       },
     ],
   },
-  'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
+  'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree, afterStop: 'subtree/stop' },
+  'schedulers-stopped': { ask: 'schedulers-stopped', ...subtree },
+  'metronome-answers': { ask: 'metronome-answers' },
   'apps-no-worse': { ask: 'apps-no-worse', node: 'a1' },
   'as-before': {
     ask: 'as-before',
@@ -393,7 +402,11 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
   'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '10.0.0.21', id: '68f22737-S0' }] },
   'marathon-knows-tasks': { ask: 'marathon-knows-tasks', frameworkId: '68f22737-0001' },
-  'apps-restarted': { ask: 'apps-restarted', apps: [{ id: '/web', instances: 1 }] },
+  'apps-restarted': {
+    ask: 'apps-restarted',
+    apps: [{ id: '/web', instances: 1 }],
+    served: [{ name: 'kafka', isFramework: true, instances: 3, canReturn: 2 }],
+  },
   'volumes-kept': {
     ask: 'volumes-kept',
     restored: {

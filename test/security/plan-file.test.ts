@@ -111,20 +111,25 @@ test('a mirror deletes no znode that was created after the plan was shown, which
     sha256: 'ab'.repeat(32),
     identity: null,
   }
-  const plan = (removesUpTo: string, preview: string): DcosPlan =>
-    buildRestoreSubtreePlan(
-      { cluster: everyPart.cluster, masters: ['m1'] },
-      { source, at: null, path: '/a', into: '/a', how: 'mirror', removesUpTo },
-      [preview],
-      [],
-      { within: 1, every: 1, steady: 0 },
-    )
+  const timing = { within: 1, every: 1, steady: 0 }
+  const plan = (removesUpTo: string, preview: string, stop?: { units: [] }): DcosPlan =>
+    buildRestoreSubtreePlan({
+      cluster: everyPart.cluster,
+      masters: ['m1'],
+      restore: { source, at: null, path: '/a', into: '/a', how: 'mirror', removesUpTo },
+      notes: [preview],
+      accepted: [],
+      timeouts: { cluster: timing, master: timing, agent: timing },
+      stop,
+    })
   const limitsOf = (run: DcosPlan) => JSON.stringify(run).match(/(?<="removesUpTo":")[^"]+/g)
   const [shown, now] = [plan('0x9f', 'Deleted: 1.'), plan('0x100', 'Deleted: 2.')]
 
   expect(listPlanDifferences(shown, now)).toEqual([])
   expect(limitsOf(limitZnodeDeletionsToSavedPlan(shown, now))).toEqual(['0x9f', '0x9f'])
   expect(limitsOf(limitZnodeDeletionsToSavedPlan(now, shown))).toEqual(['0x9f', '0x9f'])
+  const whileStopped = limitZnodeDeletionsToSavedPlan(plan('0x9f', '', { units: [] }), plan('0x100', '', { units: [] }))
+  expect(limitsOf(whileStopped)).toEqual(['0x9f', '0x9f'])
 })
 
 describe('a hostile string', () => {

@@ -1,4 +1,4 @@
-// Reads what the znodes of Marathon and of SDK services say about persistent volumes (mesosphere/marathon
+// Reads what the znodes of Marathon and of SDK services say about tasks and volumes (mesosphere/marathon
 // ZkStoreSerialization and marathon.proto; mesosphere/dcos-commons StateStore and FrameworkStore). Pure.
 
 import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
@@ -32,12 +32,28 @@ function readRootGroup(data: Buffer): Content {
 export const listJsonTexts = (json: string, field: string): readonly string[] =>
   [...json.matchAll(new RegExp(`"${field}"\\s*:\\s*"([^"]*)"`, 'g'))].map(([, text = '']) => toSingleLine(text))
 
+export const storageVersionZnode = 'state/internal:storage:version'
+
+/** A `StorageVersion` in a `ZKStoreEntry`. Since Marathon 1.10, its first number is 110. */
+function readStorageVersion(data: Buffer): Content {
+  const version = decode(data).message(3, 'value')
+  return version ? { storageVersion: [1, 2, 3].map(field => version.varint(field) ?? 0).join('.') } : {}
+}
+
+export const hasInstanceEnded = (json: string): boolean =>
+  /^(Killed|Failed|Finished|Error|Gone|Dropped|Unknown|Scheduled|Reserved)$/.test(
+    listJsonTexts(json, 'condition').at(-1) ?? '',
+  )
+
 function readInstance(data: Buffer): Content {
   const json = data.toString()
   const volumes = [...new Set(listJsonTexts(json, 'persistenceId'))]
-  if (volumes[0] === undefined) return {}
-  const [task] = listJsonTexts(json, 'taskId')
+  const taskIds = [...new Set(listJsonTexts(json, 'taskId'))]
+  const [task] = taskIds
+  const running = task !== undefined && !hasInstanceEnded(json) && { taskIds }
+  if (volumes[0] === undefined) return { ...running }
   return {
+    ...running,
     owner: getAppOfVolume(volumes[0]),
     volumes,
     agentId: listJsonTexts(json, 'agentId')[0] ?? '',
@@ -74,6 +90,7 @@ function readTaskInfo(data: Buffer): Content {
   const reserved = listReserved(task)
   return {
     owner: getText(task, 1),
+    taskIds: [getText(task.message(2, 'task_id'), 1)],
     volumes: [...new Set(reserved.flatMap(({ isVolume, resourceId }) => (isVolume && resourceId) || []))],
     agentId: getText(task.message(3, 'slave_id'), 1),
     roles: [...new Set(reserved.map(({ role }) => role))],
@@ -92,6 +109,7 @@ const readers: readonly (readonly [RegExp, (data: Buffer) => Content])[] = [
   [new RegExp(`${marathonState}/framework-id/[0-9a-f]+/id$`), readFrameworkId],
   [new RegExp(`${marathonState}/group/[0-9a-f]+/root$`), readRootGroup],
   [new RegExp(`${marathonState}/instance/[0-9a-f]+/[^/]+$`), readInstance],
+  [new RegExp(`^(/.+)/${storageVersionZnode}$`), readStorageVersion],
   [sdkFrameworkIdPattern, readFrameworkId],
   [sdkTaskInfoPattern, readTaskInfo],
   [
@@ -149,5 +167,5 @@ export async function readSchedulerZnodesOfTree(
 
 /** False for the large subtrees of a scheduler that say nothing about volumes. */
 export const mayLeadToSchedulerZnode = (path: string): boolean =>
-  !/\/state\/((?!(framework-id|group|instance)(\/|$))|([^/]+\/){3})/.test(path) &&
+  !/\/state\/((?!(framework-id|group|instance|internal:storage:version)(\/|$))|([^/]+\/){3})/.test(path) &&
   !/^\/dcos-service-[^/]+(\/Services\/[^/]+)?\/(Configurations|Properties|Tasks\/[^/]+\/TaskStatus)$/.test(path)

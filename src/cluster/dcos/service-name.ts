@@ -10,6 +10,10 @@ export const normalizeServiceName = (rawName: string): string => rawName.replace
 /** A service's znode is this prefix followed by its normalized name. */
 export const serviceZnodePrefix = '/dcos-service-'
 
+/** Returns `data/kafka` for `/dcos-service-data__kafka`, and undefined for any other kind of path. */
+export const getSdkServiceName = (root: string): string | undefined =>
+  /^\/dcos-service-([^/]+)$/.exec(root)?.[1]?.replaceAll('__', '/')
+
 const roleSuffix = '-role'
 
 /**
@@ -20,3 +24,7 @@ export function getServiceNameFromRole(mesosRole: string): string | undefined {
   const leafRole = mesosRole.slice(mesosRole.lastIndexOf('/') + 1)
   return leafRole.endsWith(roleSuffix) && leafRole !== roleSuffix ? leafRole.slice(0, -roleSuffix.length) : undefined
 }
+
+/** Returns the path below which DC/OS' Marathon, Metronome or an SDK service keeps this znode. */
+export const findDcosSchedulerRoot = (path: string): string | undefined =>
+  /^(\/(?:marathon|metronome|dcos-service-[^/]+))(?:\/|$)/.exec(path)?.[1]

@@ -6,7 +6,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { RestoredZnodes, SchedulerZnode } from '../../plan/volumes.ts'
-import { getServiceNameFromRole } from './service-name.ts'
+import { getSdkServiceName, getServiceNameFromRole, normalizeServiceName } from './service-name.ts'
 
 /** A persistent volume of Marathon or of an SDK service. */
 export interface Volume {
@@ -66,11 +66,10 @@ function applyRestore(live: readonly SchedulerZnode[], restored: RestoredZnodes)
 
 export const toAppId = (underscoredId: string): string => `/${underscoredId.replaceAll('_', '/')}`
 
-const sdkRootPattern = /^\/dcos-service-([^/]+)$/
-
 /** Summarizes the znodes below one root. */
 function toScheduler(root: string, znodes: readonly SchedulerZnode[]) {
-  const sdkName = sdkRootPattern.exec(root)?.[1]
+  const service = getSdkServiceName(root)
+  const sdkName = service && normalizeServiceName(service)
   const releasedFolders = znodes.flatMap(({ path, isReleased, owner }) =>
     isReleased && owner === undefined ? path.replace(/\/Metadata\/[^/]+$/, '') : [],
   )
@@ -85,7 +84,6 @@ function toScheduler(root: string, znodes: readonly SchedulerZnode[]) {
   const kindByApp = new Map(
     definitions.map(([category, id = '']) => [toAppId(id), category === 'pods' ? 'pod' : 'app'] as const),
   )
-  const service = sdkName?.replaceAll('__', '/')
   const wanted = owners.flatMap(({ owner, isReleased, volumes, agentId = '', task = service && owner }) => {
     const kind = service === undefined ? kindByApp.get(owner) : ('sdk' as const)
     return isReleased || !kind || volumes.length === 0
@@ -114,8 +112,6 @@ export interface UnknownVolume extends Volume {
   /** The root of the scheduler that destroys it. Undefined if it has none, and so stays. */
   readonly root: string | undefined
   readonly isReleased: boolean
-  /** Set if ZooKeeper has it, and only the running Marathon does not. */
-  readonly isNotLoaded?: true
 }
 
 /** An instance that starts only on its volume, which no agent has. */
@@ -127,7 +123,7 @@ export interface WaitingInstance {
   readonly root: string
 }
 
-export interface BoundInstance extends Omit<WaitingInstance, 'task'> {
+interface BoundInstance extends Omit<WaitingInstance, 'task'> {
   readonly task: string | undefined
   readonly agentId: string
   /** Their keys. */
@@ -181,12 +177,16 @@ export function compareVolumes(
   }
 }
 
-export interface VolumesAtRisk extends VolumeComparison, Pick<AgentVolumes, 'activeCount'> {
+export interface VolumesAtRisk extends VolumeComparison, Pick<AgentVolumes, 'activeCount' | 'volumes'> {
   readonly restored: RestoredZnodes
+  /** The schedulers' znodes now, as far as they can be read, and after the restore. */
+  readonly before: readonly SchedulerZnode[]
+  readonly after: readonly SchedulerZnode[]
+  /** Those that their schedulers don't know now. */
+  readonly unknownNow: readonly UnknownVolume[]
+  readonly boundNow: readonly BoundInstance[]
   /** The operator has deleted their owners, so they would go without the restore too. */
   readonly released: readonly UnknownVolume[]
-  /** The restore gives them their instances back, which a Marathon that runs does not notice. */
-  readonly regained: readonly UnknownVolume[]
   /** The agents that may have more. */
   readonly unasked: readonly SilentAgent[]
 }
@@ -199,19 +199,24 @@ export function findVolumesAtRisk(
 ): VolumesAtRisk {
   const isTouched = ({ root }: { readonly root: string | undefined }) => isTouchedBy(restored, root ?? '/')
   const before = compareVolumes(seen, live)
-  const after = compareVolumes(seen, applyRestore(live, restored))
+  const znodesAfter = applyRestore(live, restored)
+  const after = compareVolumes(seen, znodesAfter)
   const released = before.destroyed.filter(({ isReleased }) => isReleased)
+  // A restore by path changes nothing for them, so that one service after the other can get its volumes back.
+  const keptAlready = replacesAll(restored) ? [] : before.destroyed.filter(({ isDeactivated }) => isDeactivated)
   const isNoneOf = (others: readonly Volume[]) => (volume: Volume) => !others.some(({ id }) => id === volume.id)
   const hasVolumes = seen.volumes.length > 0 || [...live, ...restored.znodes].some(znode => znode.volumes?.length)
   const mayHaveNewer = ({ since = '' }: SilentAgent) => !(Date.parse(since) < Date.parse(restored.savedAt ?? ''))
   return {
     restored,
     activeCount: seen.activeCount,
+    volumes: seen.volumes,
+    before: live,
+    after: znodesAfter,
+    unknownNow: [...before.destroyed, ...before.orphaned],
+    boundNow: before.bound,
     released,
-    destroyed: after.destroyed.filter(isTouched).filter(isNoneOf(released)),
-    regained: replacesAll(restored)
-      ? []
-      : before.destroyed.filter(({ app }) => app).filter(isNoneOf([...after.destroyed, ...after.orphaned])),
+    destroyed: after.destroyed.filter(isTouched).filter(isNoneOf([...released, ...keptAlready])),
     orphaned: after.orphaned.filter(isNoneOf(before.orphaned)),
     waiting: after.waiting.filter(isTouched),
     bound: after.bound,

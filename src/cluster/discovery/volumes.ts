@@ -3,8 +3,6 @@
 import { posix } from 'node:path'
 import { ignoreMissing, OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { fetchInstanceIds } from '../../clients/marathon/instances.ts'
-import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import {
@@ -30,18 +28,9 @@ import {
   readSchedulerZnode,
   readSchedulerZnodesOfTree,
 } from '../dcos/scheduler-znodes.ts'
-import {
-  type AgentVolumes,
-  type BoundInstance,
-  isTouchedBy,
-  isUsualRoot,
-  type UnknownVolume,
-  type Volume,
-} from '../dcos/volumes.ts'
-import { findMarathonLeader } from './marathon.ts'
+import { type AgentVolumes, isTouchedBy, isUsualRoot, type Volume } from '../dcos/volumes.ts'
 import { compareMemberTrees } from './member-trees.ts'
 import { discoverAgents, fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
-import { provesServiceDown } from './outage.ts'
 import { findUnreachableAgents, getLostAgentName } from './unreachable-agents.ts'
 import { withBatchClient } from './zookeeper-batch-client.ts'
 
@@ -182,29 +171,4 @@ export async function readLiveSchedulerZnodes(
     if (tree) return readSchedulerZnodesOfTree(tree.dataTree).finally(() => tree.dataTree.close())
   }
   throw new OperationError("dcosctl may not read the schedulers' znodes, and can't read ZooKeeper's files")
-}
-
-/** Marathon reads ZooKeeper only when it begins to lead, so it may not know an instance that a restore by path has added. */
-export async function findVolumesNotLoaded(
-  ctx: ClusterContext,
-  volumes: readonly Volume[],
-  bound: readonly BoundInstance[],
-): Promise<readonly UnknownVolume[]> {
-  const owned = volumes.flatMap(volume => {
-    const owner = bound.find(
-      ({ root, task, volumes: keys }) => root === '/marathon' && task && keys.includes(volume.key),
-    )
-    return owner ? { volume, ...owner } : []
-  })
-  // The next leader reads it.
-  const leader = owned.length > 0 && (await ignoreMissing(findMarathonLeader(ctx), provesServiceDown))
-  if (!leader) return []
-  const getInstance = (taskId = '') => parseMarathonTaskId(taskId)?.instanceId
-  const found = await mapParallel(owned, maxParallelNodes, async ({ volume, service, root, task, kind }) => {
-    const ids = await fetchInstanceIds(leader.marathon, service, kind === 'pod')
-    return ids.some(id => getInstance(id) === getInstance(task))
-      ? []
-      : [{ ...volume, service, root, isReleased: false, isNotLoaded: true } as const]
-  })
-  return found.flat()
 }

@@ -2,7 +2,6 @@
 
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
-import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { shrinkLimit } from '../../store/loss.ts'
 import { describeSuspectBackups, lossIds } from '../losses.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
@@ -12,7 +11,6 @@ import { findSymptoms } from './symptoms.ts'
 
 /** Names even one missing app, until the next backup. */
 function describeMissingApps({
-  masters,
   apps: appsQuery,
   backup: backupStatusQuery,
   volumes,
@@ -34,13 +32,14 @@ function describeMissingApps({
     return [{ says: `${says} That backup can't restore them.`, next: suggestions }]
   }
   // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
-  const masterNames = masters.map(({ name }) => name)
-  const suggestions = [
-    suggest`unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(masterNames, shell`systemctl stop ${dcosUnits.marathon}`)}`,
-    suggest`then restore its znodes:  ${restore} --only path:/marathon --how overwrite`,
-    suggest`then start it:  ${buildSudoExecCommand(masterNames, shell`systemctl start ${dcosUnits.marathon}`)}`,
+  return [
+    {
+      says,
+      next: [
+        suggest`unless they were meant to go, restore Marathon's znodes:  ${restore} --only path:/marathon --how overwrite`,
+      ],
+    },
   ]
-  return [{ says, next: suggestions }]
 }
 
 const appsLostRule: DiagnosisRule = {

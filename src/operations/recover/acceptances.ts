@@ -3,6 +3,7 @@
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
+import { endNewerTasksRisk } from '../../plan/risks.ts'
 import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import { applicationRiskNames } from '../restore/applications/index.ts'
 import { noWayBackRisk } from '../restore/way-back.ts'
@@ -15,8 +16,6 @@ export const loseDamagedDataRisk = 'lose-damaged-data'
 export const loseNewerUsersRisk = 'lose-newer-users'
 /** Do without the damaged objects of the backup. */
 export const damagedBackupRisk = 'damaged-backup'
-/** Let schedulers end the tasks that the recovered data does not know. */
-export const endNewerTasksRisk = 'end-newer-tasks'
 /** Go on, although the machines at the masters' former addresses may only be switched off. */
 export const oldMastersGoneRisk = 'old-masters-gone'
 /** Change `master_list`, which DC/OS' vendor does not support. */

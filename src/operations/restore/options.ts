@@ -4,15 +4,18 @@ import { usageError } from '../../base/errors.ts'
 import { parseIsoTime } from '../../base/text/iso-time.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Acceptance, AcceptedRisk, RestoreMode } from '../../plan/types.ts'
+import { appIdSchema } from '../../plan/values.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import type { ApplicationChoices } from './applications/options.ts'
 
 /** The part of a backup to restore, as given by `--only`. */
 export type RestoreScope =
   | { readonly kind: 'zookeeper' }
-  | { readonly kind: 'path'; readonly path: string }
+  /** With `service`, the path holds its znodes: those of an SDK service, or all of Marathon's state. */
+  | { readonly kind: 'path'; readonly path: string; readonly service?: string }
   | { readonly kind: 'replicated-log' }
   | { readonly kind: 'marathon'; readonly group: string }
   | { readonly kind: 'metronome' }
@@ -57,9 +60,14 @@ export function parseOnlyFlag(word: string): RestoreScope {
   const [, kind, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
   if (kind === 'path' && path) return { kind, path: path.length > 1 ? path.replace(/\/$/, '') : path }
   if (kind === 'marathon' && path) return { kind, group: path.length > 1 ? path.replace(/\/$/, '') : path }
+  const service = /^service:(.+)$/.exec(word)?.[1]
+  if (service && appIdSchema.safeParse(service.replace(/^\/?/, '/')).success && service !== '/')
+    return service.startsWith('/')
+      ? { kind: 'path', path: '/marathon/state', service }
+      : { kind: 'path', path: serviceZnodePrefix + normalizeServiceName(service), service }
   throw usageError(
     `Unknown value for --only: ${word}.`,
-    suggest`use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, metronome`,
+    suggest`use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, service:NAME, metronome`,
   )
 }
 

@@ -1,7 +1,8 @@
 // Explains after a restore where the old data is, and what the run has not restored. Pure.
 
 import { restoreTargetLabels } from '../../backup/read/restorable-text.ts'
-import { formatFullList } from '../../base/text/format.ts'
+import { DcosctlError } from '../../base/errors.ts'
+import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { visitPlan } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
@@ -42,6 +43,17 @@ export function describeSavedIamDatabase({ plan, steps: stepStates, run: runName
     },
   })
   return savedDumpNotes
+}
+
+/** Returns the error for a restore that has finished without the services that served before it. */
+export function servicesDownError({ run, gates }: RunState): DcosctlError | undefined {
+  const down = [...gates.values()].flatMap(({ verdict }) => verdict?.down ?? [])
+  if (down.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `Run ${run} has finished, but these services are not back: ${formatShortList(down, ', ', 50)}.`,
+    state: 'The restored data is in use, and the lock is released.',
+    next: [suggest`see why:  dcosctl status`],
+  })
 }
 
 /** Returns the agents that a restore or a recovery may have deactivated. */

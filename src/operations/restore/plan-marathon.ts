@@ -2,19 +2,25 @@
 
 import { buildDeployAppsPlan, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
 import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
-import { refusedError } from '../../base/errors.ts'
+import { DcosctlError, ignoreMissing, OperationError, refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { readLiveSchedulerZnodes } from '../../cluster/discovery/volumes.ts'
+import { addNotesFirst, type KeyNote } from '../../plan/notes.ts'
+import type { Manifest } from '../../store/manifest.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
-import { hasSdkPlans } from '../apps/deploy/side-by-side.ts'
 import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
-import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
+import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
+import { findRedeployments } from './schedulers/find-restarts.ts'
+import { listSdkSchedulers, type SdkScheduler, warnOfOlderSettings } from './schedulers/older-settings.ts'
+import { readBackedUpSchedulerZnodes } from './subtree/plan-subtree.ts'
 
 export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
@@ -50,15 +56,33 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
             `Not restored: ${id}, the temporary app of a blue-green or canary deployment. The app that it was to replace may have too few instances.`,
         ),
       ...predictMarathonRejections(toDeploy, liveState.apps, liveSettings),
-      ...toDeploy
-        .filter(({ id, definition }) => hasSdkPlans(definition) && liveState.apps.some(app => app.id === id))
-        .map(
-          ({ id }) =>
-            `${id} is the scheduler of a service. If its old settings have fewer nodes, it may remove the others, and destroy their volumes.`,
-        ),
     ],
   })
-  return withVolumesOfDeletedApps(ctx, plan, liveState.apps)
+  const isOnlyScaled = ({ id }: AppOrPod) =>
+    appDiffs.some(app => app.id === id && /^(instances|scaling)$/.test(app.fields.join()))
+  const redefined = toDeploy.filter(app => !isOnlyScaled(app))
+  const running = redefined.filter(({ id }) => liveState.apps.some(app => app.id === id))
+  const noted = addNotesFirst(plan, [
+    ...(await checkOlderSettings(ctx, manifest, options, listSdkSchedulers(redefined))),
+    ...(await findRedeployments(ctx, running)),
+  ])
+  return withVolumesOfDeletedApps(ctx, noted, liveState.apps)
+}
+
+async function checkOlderSettings(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  options: RestoreOptions,
+  schedulers: readonly SdkScheduler[],
+): Promise<readonly KeyNote[]> {
+  if (schedulers.length === 0) return []
+  const unlessUnreadable = <T>(reading: Promise<T>) =>
+    ignoreMissing(reading, error => error instanceof DcosctlError || error instanceof OperationError)
+  const [current, backedUp] = await Promise.all([
+    unlessUnreadable(readLiveSchedulerZnodes(ctx)),
+    unlessUnreadable(readBackedUpSchedulerZnodes(ctx, manifest, options)),
+  ])
+  return warnOfOlderSettings(schedulers, current, backedUp)
 }
 
 const appsInGroup = ({ apps }: AppsAndGroups, groupId: string): readonly AppOrPod[] =>

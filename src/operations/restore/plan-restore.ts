@@ -136,6 +136,15 @@ export async function planRestoreFromRequest(
   const ctx = getContextForStore(baseCtx, from.store)
   const scope = parseOnlyFlag(from.only)
   assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[scope.kind], `--only ${scope.kind}`)
+  const service = scope.kind === 'path' ? scope.service : undefined
+  if (service !== undefined) {
+    assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind.marathon, '--only service:…')
+    if (from.into !== null || from.at !== null || from.otherCluster !== undefined || from.how !== 'merge')
+      throw usageError(
+        "--at, --from, --how and --into can't be used with --only service:….",
+        suggest`see:  dcosctl restore --help`,
+      )
+  }
   const { skipCountersAbove, otherCluster } = from
   if (skipCountersAbove !== undefined && scope.kind !== 'path' && scope.kind !== 'zookeeper')
     throw usageError(
@@ -148,7 +157,7 @@ export async function planRestoreFromRequest(
     scope,
     at: restorePoint,
     into: from.into ?? undefined,
-    how: from.how,
+    how: service === undefined ? from.how : service.startsWith('/') ? ('overwrite' as const) : ('mirror' as const),
     skipCountersAbove,
     node: rebuildNode,
     identity: from.identity ?? undefined,
@@ -177,10 +186,10 @@ export async function planRestoreFromRequest(
       : await planFromOtherCluster(ctx, otherCluster, request, { ...options, onCompared })
   const { replaces, creates } = pathEffect ?? findEffectOnAppsAndJobs(plan)
   const only = scope.kind === 'path' && from.into !== null ? `path:${from.into}` : from.only
-  const needsWayBack = replaces && from.how !== 'merge' && scope.kind !== 'zookeeper'
+  const needsWayBack = replaces && options.how !== 'merge' && scope.kind !== 'zookeeper'
   // Another cluster's store gets nothing.
   return withBackupFirst(otherCluster === undefined ? ctx : baseCtx, plan, {
-    back: needsWayBack ? { only, how: creates ? 'mirror' : 'overwrite' } : undefined,
+    back: needsWayBack ? { only, ...(service === undefined && { how: creates ? 'mirror' : 'overwrite' }) } : undefined,
     keepVolumes: from.keepVolumes,
     accepted: acceptedRisks,
   })

@@ -6,7 +6,7 @@ import { DcosctlError, mergeRefusals } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { matchAcceptances, type Risk } from '../../plan/risks.ts'
+import { appOutageRisk, endNewerTasksRisk, getAppOutageRisk, matchAcceptances, type Risk } from '../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import {
@@ -34,6 +34,9 @@ export const acceptableRisks = [
   taskLossRisk,
   otherClusterRisk,
   noWayBackRisk,
+  endNewerTasksRisk,
+  appOutageRisk,
+  getAppOutageRisk('NAME'),
   ...applicationRiskNames,
 ]
 

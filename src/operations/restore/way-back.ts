@@ -153,7 +153,7 @@ const toTakeBackup = (
   objects: [...objects, { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host' }],
 })
 
-const readsZookeeper = ({ back }: BackUpFirst): boolean => !back || back.only.startsWith('path:')
+const readsZookeeper = ({ back }: BackUpFirst): boolean => !back || /^(path|service):/.test(back.only)
 
 const listObjectsOf = (service: 'marathon' | 'metronome', { node }: { readonly node: string }) =>
   backupObjectKinds.flatMap(({ kind, place }) =>
@@ -170,22 +170,28 @@ async function listObjects(
   if (action.back?.only === 'metronome') return listObjectsOf('metronome', await findMetronomeLeader(ctx))
   if (!readsZookeeper(action)) return listApps()
   const { from, orElse } = await discoverEnsembleFacts(ctx, way)
-  const apps = action.keepsVolumes ? await listApps().catch(() => []) : []
+  const apps = action.keepsVolumes || action.back?.only.startsWith('service:') ? await listApps().catch(() => []) : []
   return [planZookeeperBackupObject(way, { from, orElse }), ...apps]
 }
 
-/** Returns what the report of a run says about the backup that it has begun with. */
-export function describeWayBack({ run, plan, steps }: RunState): readonly Suggestion[] {
+/** Returns the backup with which a run has begun, and the flags that open it. */
+export function findBackupBeforeRestore({ run, plan, steps }: RunState) {
   const backUp = findBackupFirst(plan)
-  if (!backUp || steps.get(backUp.id)?.is !== 'finished') return []
+  if (!backUp || steps.get(backUp.id)?.is !== 'finished') return undefined
   const { back, encryption } = backUp.action
-  const backup = getNameOfBackupBeforeRestore(run)
-  if (!back) return [`Backup ${backup} has the data from before this run.`]
   const request = plan.madeFrom?.command === 'restore' ? plan.madeFrom : undefined
   const flags = toFlags({
-    ...back,
     store: request?.otherCluster === undefined && toStoreFlag(request?.store),
     'age-identity': encryption !== 'none' && (request?.identity ?? 'FILE'),
   })
-  return [suggest`To go back to the data from before this run:  dcosctl restore ${backup} ${flags}`]
+  return { backup: getNameOfBackupBeforeRestore(run), back, flags }
+}
+
+/** Returns what the report of a run says about that backup. */
+export function describeWayBack(state: RunState): readonly Suggestion[] {
+  const found = findBackupBeforeRestore(state)
+  if (!found) return []
+  const { backup, back, flags } = found
+  if (!back) return [`Backup ${backup} has the data from before this run.`]
+  return [suggest`To go back to the data from before this run:  dcosctl restore ${backup} ${toFlags(back)} ${flags}`]
 }

@@ -135,8 +135,8 @@ export const backupActionSchemas = [
     /** The flags of the restore that goes back. Without them, all of ZooKeeper is saved. */
     back: z
       .strictObject({
-        only: singleLineSchema.regex(/^(path:\/|marathon:\/|marathon$|metronome$)/),
-        how: z.enum(['overwrite', 'mirror']),
+        only: singleLineSchema.regex(/^(path:\/|service:|marathon:\/|marathon$|metronome$)/),
+        how: z.enum(['overwrite', 'mirror']).exactOptional(),
       })
       .exactOptional(),
     keepsVolumes: z.literal(true).exactOptional(),

@@ -5,6 +5,7 @@ import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type Immutable, restoreModeSchema } from '../types.ts'
 import {
+  appIdSchema,
   nodeNameSchema,
   runNameSchema,
   sha256Schema,
@@ -55,9 +56,22 @@ export const subtreeRestoreFields = {
   /** With `mirror`, znodes created after this zxid are kept, because they were not in the plan. */
   removesUpTo: zxidSchema,
   edits: znodeEditsSchema.exactOptional(),
+  /** Of Marathon's state, only this app or pod is restored. `drops` are its instances that the backup lacks. */
+  app: z.strictObject({ id: appIdSchema, drops: z.array(znodePathSchema) }).exactOptional(),
 }
 const subtreeRestoreSchema = z.strictObject(subtreeRestoreFields)
 export type SubtreeRestore = Immutable<z.infer<typeof subtreeRestoreSchema>>
+
+const masterSchedulerSchema = z.enum(['marathon', 'metronome'])
+export type MasterScheduler = z.infer<typeof masterSchedulerSchema>
+
+/** The schedulers that are stopped while a restore changes their znodes. */
+const stoppedSchedulersSchema = z.strictObject({
+  units: z.array(z.strictObject({ node: nodeNameSchema, scheduler: masterSchedulerSchema })),
+  /** The app that runs the scheduler of an SDK service. */
+  app: z.strictObject({ id: appIdSchema, instances: count }).exactOptional(),
+})
+export type StoppedSchedulers = Immutable<z.infer<typeof stoppedSchedulersSchema>>
 
 /**
  * The data that a restore replaces while the service is stopped on every master. `replicated-log` means both logs of
@@ -102,7 +116,9 @@ export const restoreActionSchemas = [
     describe: action => {
       const { source: backupObject, at: zxid, path: znodePath, into, how } = action
       return [
-        `${znodePath}${into === znodePath ? '' : ` to ${into}`}, ${how}`,
+        action.app
+          ? `the definition of ${action.app.id}, and its instances with volumes`
+          : `${znodePath}${into === znodePath ? '' : ` to ${into}`}, ${how}`,
         `from ${backupObject.object} of ${backupObject.backup} in ${backupObject.store}`,
         detail(`sha256 ${backupObject.sha256}`),
         ...(zxid === null ? [] : [`the state at ${zxid}`]),
@@ -110,6 +126,20 @@ export const restoreActionSchemas = [
       ]
     },
   }),
+  /** Scales the app to 0. A timer on each master starts its units again. */
+  declareAction('stop-schedulers', { ...stoppedSchedulersSchema.shape, backAfter }).withTraits({
+    describe: ({ units, app, backAfter }) => [
+      ...(units.length > 0
+        ? [`each master starts it again after ${formatDuration(backAfter)}, even if dcosctl can't`]
+        : []),
+      ...(app ? [`by scaling ${app.id} to 0`] : []),
+    ],
+  }),
+  /** Once the restore has begun, the app gets its definition in `settings`. */
+  declareAction('start-schedulers', {
+    ...stoppedSchedulersSchema.shape,
+    settings: pinnedBackupObjectSchema.exactOptional(),
+  }).withTraits({ describe: ({ settings }) => (settings ? [`with its settings in ${settings.backup}`] : []) }),
   /** Copies one snapshot of the backup's state to every master, beside its data. */
   declareAction('lay-zookeeper-image', {
     source: pinnedBackupObjectSchema,

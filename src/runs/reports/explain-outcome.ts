@@ -18,6 +18,7 @@ import { findGate, listStepsAfterGate } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import { suggestRollback } from '../../operations/members/plan-rollback.ts'
 import { suggestGoingOnWithoutUsers } from '../../operations/recover/outcome.ts'
+import { servicesDownError } from '../../operations/restore/outcome.ts'
 import { describeSwapOutcome } from '../../operations/restore/swap/outcome.ts'
 import { getCheckTraits } from '../../plan/checks.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
@@ -57,7 +58,7 @@ export function getRunError({
 }: RunResultWithDetails): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
-      return nodesJoinedDuringRunError(state, deactivatedNodes)
+      return nodesJoinedDuringRunError(state, deactivatedNodes) ?? servicesDownError(state)
     case 'abandoned':
       return undefined
     case 'paused':

@@ -465,11 +465,9 @@ test("the control host's own wrong clock blames no node", () => {
   expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ skewSeconds: [900, 901] })]))))).toEqual([])
 })
 
-test('a Marathon without any app gets its znodes while it is stopped: so it finds its tasks again', () => {
+test('a Marathon without any app gets its znodes, so that it finds its tasks again', () => {
   expect(next(apps({ all: 0 })).split('\n')).toEqual([
-    'unless they were meant to go, stop Marathon:  dcosctl node exec m1 m2 m3 --sudo -- systemctl stop dcos-marathon',
-    `then restore its znodes:  dcosctl restore ${backup} --only path:/marathon --how overwrite`,
-    'then start it:  dcosctl node exec m1 m2 m3 --sudo -- systemctl start dcos-marathon',
+    `unless they were meant to go, restore Marathon's znodes:  dcosctl restore ${backup} --only path:/marathon --how overwrite`,
   ])
 })
 

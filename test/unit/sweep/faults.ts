@@ -6,7 +6,7 @@ import { ScriptFailedError, SshConnectionLostError } from '../../../src/clients/
 import type { Host } from '../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
-import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import { cleanUpAndAbandonRun, executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import type { RunEvent } from '../../../src/engine/events.ts'
 import type { EnginePorts } from '../../../src/engine/ports.ts'
 import { replayRunEvents } from '../../../src/engine/state.ts'
@@ -169,5 +169,7 @@ export function runOf(plan: DcosPlan, run = '2026-11-21T030000Z-0001') {
     state,
     start: (ctx: ClusterContext) => executePlan(plan, run, portsFor(ctx)),
     resume: (ctx: ClusterContext) => executeResumedRun(state(), portsFor(ctx)),
+    abandon: (ctx: ClusterContext) => cleanUpAndAbandonRun(state(), portsFor(ctx), 'ann', 'a test'),
+    events,
   }
 }

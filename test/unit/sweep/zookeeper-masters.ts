@@ -60,7 +60,8 @@ export function snapshotOf(znodes: Znodes): Promise<Buffer> {
   return readStreamToBuffer(encodeSnapshot(acls, batches()), 1e6)
 }
 
-export async function backUp(ctx: ClusterContext, znodes: Znodes): Promise<void> {
+/** @param groups Marathon's root group, as its API gives it */
+export async function backUp(ctx: ClusterContext, znodes: Znodes, groups?: unknown): Promise<void> {
   const { cluster } = ctx.file
   const store = await ctx.store()
   const writer = createBackupWriter({ store, cluster, encryption: 'none', backup, readBack: false, signedBy: ownKey })
@@ -73,6 +74,10 @@ export async function backUp(ctx: ClusterContext, znodes: Znodes): Promise<void>
   await writer.object('nodes/m1.tar', bytesToStream(Buffer.alloc(1024)), () =>
     contentOf('node-files', { version: '2.1.1' }),
   )
+  if (groups)
+    await writer.object('marathon/groups.json', bytesToStream(Buffer.from(JSON.stringify(groups))), () =>
+      contentOf('known-hosts'),
+    )
   await writer.commit(circumstances)
 }
 

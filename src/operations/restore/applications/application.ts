@@ -54,6 +54,8 @@ export interface ApplicationOptions {
   readonly isExact: boolean
   /** True if the restore asks the agents for their volumes. */
   readonly knowsAgents?: boolean
+  /** True if the plan names the services that restart, from their tasks in Mesos. */
+  readonly knowsTasks?: boolean
   readonly keepsKafkaMessages: boolean
   readonly kafkaLogDirReports: readonly KafkaLogDirReport[]
   readonly backupTimeMs: number

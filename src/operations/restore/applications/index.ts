@@ -35,7 +35,7 @@ export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map
 )
 
 /** Returns warnings for the services that have no file here, and that write at, above or below `restoreRoot`. */
-export const warnOfDcosServices = (restoreRoot: ByteString, descendantPaths: Iterable<ByteString>): readonly string[] =>
-  findZnodeInUseWarnings(restoreRoot, descendantPaths).map(({ path: servicePath, contents: contentsPhrase, first }) =>
+export const warnOfDcosServices = (restoreRoot: ByteString): readonly string[] =>
+  findZnodeInUseWarnings(restoreRoot).map(({ path: servicePath, contents: contentsPhrase, first }) =>
     formatStopFirstNote(znodeKeyToPath(servicePath), contentsPhrase, first),
   )

@@ -3,7 +3,7 @@
 
 import { formatCount } from '../../../base/text/format.ts'
 import { parseMarathonTaskId } from '../../../clients/marathon/task-id.ts'
-import { listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
+import { hasInstanceEnded, listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { restartedTasksLoss, toLoss } from '../../../plan/losses.ts'
@@ -12,14 +12,7 @@ import { type Risk, riskNote } from '../../../plan/risks.ts'
 import { appIdSchema } from '../../../plan/values.ts'
 import { loseVolumesRisk } from '../../../plan/volumes.ts'
 import type { Application, ApplicationZnodes, RestoredInstallation } from './application.ts'
-import {
-  formatNamesForNote,
-  formatStopFirstNote,
-  getRestoredZnode,
-  getZnodeName,
-  listMatchingPaths,
-  listServers,
-} from './znodes.ts'
+import { formatNamesForNote, getRestoredZnode, getZnodeName, listMatchingPaths } from './znodes.ts'
 
 const instances = 'state/instance/*/*'
 
@@ -33,30 +26,19 @@ export const marathonApplication: Application = {
   serverZnodePatterns: ['leader-curator/*'],
   nameServer: (serverZnodePath, znodes) => znodes.get(serverZnodePath)?.text || getZnodeName(serverZnodePath),
   riskNames: [loseVolumesRisk],
-  assess: (installations, { knowsAgents }) =>
+  assess: (installations, { knowsAgents, knowsTasks = false }) =>
     installations.map(installation => {
       const risks = knowsAgents ? [] : findVolumeRisk(installation)
-      const notes = installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)]
-      return { notes: [...risks.map(riskNote), ...notes] }
+      return { notes: [...risks.map(riskNote), ...describeInstances(installation, knowsTasks)] }
     }),
 }
-
-const askToStop = ({ root, stopInstruction, live }: RestoredInstallation): string =>
-  formatStopFirstNote(
-    root,
-    "Marathon's apps, instances and election",
-    stopInstruction ?? 'every server of this Marathon',
-    listServers(marathonApplication, live),
-  )
 
 /** Marathon deletes an item by emptying its znode. */
 const readInstances = (znodes: ApplicationZnodes) =>
   listMatchingPaths(znodes, instances).flatMap(path => {
     const json = znodes.get(path)?.text
     if (!json) return []
-    const hasEnded = /^(Killed|Failed|Finished|Error|Gone|Dropped|Unknown|Scheduled|Reserved)$/.test(
-      listJsonTexts(json, 'condition').at(-1) ?? '',
-    )
+    const hasEnded = hasInstanceEnded(json)
     const [tasks, volumes] = [listJsonTexts(json, 'taskId'), listJsonTexts(json, 'persistenceId')]
     return { path, app: parseMarathonTaskId(getZnodeName(path))?.app ?? '', hasEnded, tasks, volumes }
   })
@@ -67,15 +49,14 @@ const groupRunning = (all: ReturnType<typeof readInstances>) =>
     ({ app }) => app,
   )
 
-export const listRunningApps = (
-  znodes: ApplicationZnodes,
-): readonly { readonly id: string; readonly instances: number }[] =>
-  [...groupRunning(readInstances(znodes))].map(([id, { length }]) => ({ id, instances: length }))
-
 /** A task that is started again keeps its instance, and gets a new id. Marathon kills a task whose id it does not know. */
-function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredInstallation): readonly Note[] {
-  if (liveZnodes.size === 0) return []
-  const [backup, live] = [readInstances(backupZnodes), readInstances(liveZnodes)]
+function describeInstances(installation: RestoredInstallation, knowsTasks: boolean): readonly Note[] {
+  if (installation.live.size === 0) return []
+  const restored = [...installation.backup.keys(), ...installation.live.keys()].flatMap(path => {
+    const znode = getRestoredZnode(installation, path)
+    return znode ? [[path, znode] as const] : []
+  })
+  const [backup, live] = [readInstances(new Map(restored)), readInstances(installation.live)]
   const [backupPaths, livePaths] = [backup, live].map(all => new Set(all.map(({ path }) => path)))
   const knownTasks = new Set(backup.flatMap(({ tasks }) => tasks))
   const started = live.filter(({ path }) => !backupPaths?.has(path))
@@ -99,6 +80,7 @@ function describeInstances({ backup: backupZnodes, live: liveZnodes }: RestoredI
         [toLoss(restartedTasksLoss, restarted.length)],
       ),
     emptiedApps.length > 0 &&
+      !knowsTasks &&
       stopNote(`These apps lose all their instances at once: ${formatNamesForNote(emptiedApps.toSorted())}.`),
     endedCount > 0 &&
       `${formatCount(endedCount, 'instance')} ${endedCount === 1 ? 'has' : 'have'} ended since then. Marathon will start them again.`,

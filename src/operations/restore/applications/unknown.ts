@@ -2,6 +2,7 @@
 
 import { formatShortList } from '../../../base/text/format.ts'
 import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
+import { findDcosSchedulerRoot } from '../../../cluster/dcos/service-name.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import { toLoss } from '../../../plan/losses.ts'
 import { type KeyNote, lossNote } from '../../../plan/notes.ts'
@@ -30,7 +31,7 @@ export function warnOfUnknownApplications(
   const withDeletions = new Set(deletedPaths.map(path => getSubtree(path, restoreRoot)))
   const inUse = ephemeralPaths.filter(path => withDeletions.has(getSubtree(path, restoreRoot)) && !isKnown(path))
   const subtrees = [...new Set(inUse.map(path => getSubtree(path, restoreRoot)))]
-    .filter(subtree => findZnodeInUseWarnings(subtree, []).length === 0)
+    .filter(subtree => findZnodeInUseWarnings(subtree).length === 0 && !findDcosSchedulerRoot(subtree))
     .sort()
   if (subtrees.length === 0) return []
   return [

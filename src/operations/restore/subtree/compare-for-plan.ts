@@ -43,6 +43,13 @@ export class SubtreePlanComparer {
     })
   }
 
+  /** Takes znodes that were made of the backup's. */
+  seeDesiredSubtree({ znodes }: DesiredSubtree): this {
+    for (const { data, kind, ...znode } of znodes.values())
+      this.seeBackedUpZnode(znode.path, () => ({ ...znode, data: readDesiredData(data), lifetime: kind }))
+    return this
+  }
+
   /** @throws DcosctlError REFUSED */
   async compare(
     client: BatchClient,

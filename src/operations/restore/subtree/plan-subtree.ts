@@ -10,7 +10,6 @@ import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { isTouchedBy, isUsualRoot } from '../../../cluster/dcos/volumes.ts'
 import { compareMembersAsFarAsPossible } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -32,8 +31,9 @@ import { dcosInstallations, warnOfDcosServices } from '../applications/index.ts'
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
-import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
-import { assessVolumes } from '../volumes/survey.ts'
+import { assessSchedulers } from '../schedulers/assess-path.ts'
+import { describeAppRestore, planAppSelection, selectApp } from '../schedulers/select-app.ts'
+import { addVolumeNotes } from '../volumes/decide.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
 import { describeExceededQuotas, previewSubtreeRestore, readQuotas, refuseLargeZnodes } from './preview.ts'
@@ -62,26 +62,30 @@ export async function planSubtreeRestore(
   const baseAction = { source, at: null, path: fromPath, into: to, how, removesUpTo: '0x0', ...counterOptions } as const
   const zxid = await resolveTargetZxid(ctx, source, object, options)
   const appOptions = await loadApplicationOptions(ctx, manifest.started, options.forApplications)
-  const comparer = new SubtreePlanComparer(baseAction)
-  const { wanted, of, login } = await readBackedUpSubtree(
-    ctx,
-    { ...baseAction, at: zxid },
-    comparer.seeBackedUpZnode,
-  ).catch((error: unknown) => {
+  const whole = new SubtreePlanComparer(baseAction)
+  const {
+    wanted: all,
+    of,
+    login,
+  } = await readBackedUpSubtree(ctx, { ...baseAction, at: zxid }, whole.seeBackedUpZnode).catch((error: unknown) => {
     if (!(error instanceof StateNotInBackupError)) throw error
     throw refusedError(
       `${manifest.backup} doesn't have this state: ${errorMessage(error)}.`,
       suggest`look at another one:  dcosctl backup list`,
     )
   })
-  if (wanted.znodes.size === 0) {
+  if (all.znodes.size === 0) {
     const relPath = findPathWithoutChroot(fromPath, backupChroot)
     throw refusedError(
-      `${manifest.backup} has nothing to restore at ${fromPath}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
+      `${manifest.backup} has nothing to restore at ${fromPath}, in ${of}${all.ephemerals.size > 0 ? `: only ${all.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
       ...(relPath ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${relPath}`] : []),
       suggest`see what it holds:  dcosctl backup show ${manifest.backup}`,
     )
   }
+  const selection = scope.service?.startsWith('/') ? await planAppSelection(ctx, all, scope.service) : undefined
+  const app = selection?.app
+  const wanted = app ? await selectApp(ctx, all, app) : all
+  const comparer = app ? new SubtreePlanComparer(baseAction).seeDesiredSubtree(wanted) : whole
   // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
   // then avoid a member that disagrees.
   const [oldestZookeeperVersion, memberComparison] = await Promise.all([
@@ -93,7 +97,7 @@ export async function planSubtreeRestore(
     : {
         builtIns: dcosInstallations,
         masterAddresses: ctx.file.masters.map(({ address }) => address),
-        warnings: warnOfDcosServices(wanted.root, wanted.znodes.keys()),
+        warnings: warnOfDcosServices(wanted.root),
       }
   const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const assess = (facts: ZookeeperRestoreFacts) =>
@@ -109,20 +113,30 @@ export async function planSubtreeRestore(
     how,
     ...(zxid === null && { savedAt: new Date(manifest.started).toISOString() }),
   }
-  const touchesScheduler =
-    to === '/' || isUsualRoot(to) || restored.znodes.some(({ root }) => isTouchedBy(restored, root))
-  const atRisk = dcosFacts && touchesScheduler ? await assessVolumes(ctx, restored) : undefined
-  const volumes = atRisk && decideVolumes(atRisk, options.forApplications?.keepVolumes)
   const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
     withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts), login),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
+  const { edits } = applications
+  const restore: SubtreeRestore = {
+    ...baseAction,
+    at: zxid,
+    removesUpTo: formatHex(liveZxid),
+    ...(edits && { edits }),
+    ...(app && { app }),
+  }
+  const schedulers = await assessSchedulers(ctx, manifest, options, {
+    restored,
+    backedUp: whole.schedulerZnodes,
+    difference,
+  })
   const { creates, sets, acls, removes } = difference
   const created = new Set(creates.map(({ znode }) => znode.path))
-  const replaces = sets.length + removes.length > 0 || acls.some(({ path }) => !created.has(path))
+  const replacesZnodes = sets.length + removes.length > 0 || acls.some(({ path }) => !created.has(path))
+  const replacesSettings = schedulers.settings !== undefined && schedulers.stop?.app?.instances !== 0
+  // To add an app to the root group replaces nothing.
+  const replaces = (replacesZnodes || replacesSettings) && !selection?.isNew
   options.onCompared?.({ replaces, creates: created.size > 0 })
-  const { edits } = applications
-  const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(liveZxid), ...(edits && { edits }) }
   const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   if (juteMaxBufferLimits.length > 0) refuseLargeZnodes(difference, Math.min(...juteMaxBufferLimits))
   const previewNotes = previewSubtreeRestore({
@@ -139,16 +153,31 @@ export async function planSubtreeRestore(
     ],
   })
   const { cluster } = ctx.file
-  const plan = buildRestoreSubtreePlan(
-    { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
+  const plan = buildRestoreSubtreePlan({
+    ...schedulers,
+    cluster: { name: cluster.name, id: cluster.id },
+    masters: listMasterNames(ctx),
     restore,
-    hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison), ...previewNotes] : previewNotes,
-    [...accepted, ...applications.accepted],
-    getGateTimeouts(ctx.file).cluster,
-    applications.stoppedApps,
-    volumes,
-  )
-  return addVolumeNotes(addApplicationNotes(plan, applications), volumes)
+    service: scope.service,
+    notes: [
+      ...schedulers.notes,
+      ...(hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison)] : []),
+      ...(app ? describeAppRestore(app, difference) : previewNotes),
+    ],
+    accepted: [...accepted, ...applications.accepted],
+    timeouts: getGateTimeouts(ctx.file),
+    stoppedApps: applications.stoppedApps,
+  })
+  return addVolumeNotes(app ? plan : addApplicationNotes(plan, applications), schedulers.volumes)
+}
+
+export async function readBackedUpSchedulerZnodes(ctx: ClusterContext, manifest: Manifest, options: RestoreOptions) {
+  const { source } = await findZookeeperObject(ctx, manifest, options)
+  // The comparer is shown every znode, so the path may be one that has none.
+  const action = { source, at: null, path: '/dcosctl', into: '/dcosctl', how: 'merge', removesUpTo: '0x0' } as const
+  const comparer = new SubtreePlanComparer(action)
+  await readBackedUpSubtree(ctx, action, comparer.seeBackedUpZnode)
+  return comparer.schedulerZnodes
 }
 
 const formatDisagreementNote = (memberComparison: MemberComparison): string =>

@@ -19,6 +19,7 @@ import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
+import { selectApp } from '../schedulers/select-app.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder, type DesiredZnode, editDesiredSubtree } from './desired-subtree.ts'
 
 interface SubtreeRead {
@@ -43,6 +44,15 @@ const getLastRead = oncePerContext((): { last?: SubtreeRead & { readonly key: st
  * @throws StateNotInBackupError; StoreError if the backup is damaged; Error if it was replaced since the plan
  */
 export async function readBackedUpSubtree(
+  ctx: ClusterContext,
+  restore: SubtreeRestore,
+  observeZnode?: ZnodeObserver,
+): Promise<SubtreeRead> {
+  const read = await readWholeSubtree(ctx, restore, observeZnode)
+  return restore.app ? { ...read, wanted: await selectApp(ctx, read.wanted, restore.app) } : read
+}
+
+async function readWholeSubtree(
   ctx: ClusterContext,
   { source, at, path, into, edits }: SubtreeRestore,
   observeZnode?: ZnodeObserver,

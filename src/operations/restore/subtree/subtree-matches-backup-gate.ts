@@ -10,7 +10,7 @@ import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
-export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
+export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx, _signal, _isRetry, run) => {
   const { wanted, login } = await readBackedUpSubtree(ctx, check)
   const { difference } = await withBatchClient(
     ctx,
@@ -18,7 +18,13 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
     login,
   )
   const expectedText = `${check.into} as in the backup`
-  const remainingDiffText = describeDiff(difference)
+  const { afterStop } = check
+  // A pause has started the schedulers, and they have written since.
+  if (afterStop !== undefined && (run?.steps?.get(afterStop)?.attempt ?? 1) > 1)
+    return { well: true, saw: 'not compared, since the schedulers have run in between', wanted: expectedText }
+  // What they have created between the plan and their stop stays, as the plan says.
+  const later = afterStop === undefined ? difference.kept.later : []
+  const remainingDiffText = describeDiff({ ...difference, kept: { ...difference.kept, later } })
   if (remainingDiffText === undefined) {
     const { unreadable } = difference
     const unreadableSuffix = unreadable.length > 0 ? `; ${unreadable.length} can't be seen with these credentials` : ''

@@ -2,8 +2,13 @@
 
 import { formatCount, formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
-import { dcosUnits } from '../../../cluster/dcos/units.ts'
-import { copyVolumesFirst, formatVolume, type SilentAgent, type UnknownVolume } from '../../../cluster/dcos/volumes.ts'
+import {
+  copyVolumesFirst,
+  formatVolume,
+  replacesAll,
+  type SilentAgent,
+  type UnknownVolume,
+} from '../../../cluster/dcos/volumes.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
@@ -17,12 +22,13 @@ import {
   wayBackNote,
 } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
-import { loseVolumesRisk, type VolumeGuard } from '../../../plan/volumes.ts'
+import { loseVolumesRisk, toPlannedZnodes, type VolumeGuard } from '../../../plan/volumes.ts'
 import type { AssessedVolumes } from './survey.ts'
 
 export interface VolumeDecision extends VolumeGuard {
   /** The ids of the agents that must stay deactivated. */
   readonly keptOn: readonly string[]
+  readonly keptVolumes?: DcosPlan['keptVolumes']
   readonly notes: readonly KeyNote[]
   readonly reportNotes: readonly Suggestion[]
 }
@@ -94,7 +100,7 @@ function describeLoss(
 
 /** @param keepVolumes `--keep-volumes` */
 export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): VolumeDecision {
-  const { destroyed, released, regained, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
+  const { destroyed, released, waiting, orphaned, bound, keepObstacle, restored, activeCount } = atRisk
   const keeps = keepVolumes && !keepObstacle
   const [kept, lost] = keeps ? [destroyed, []] : [[], destroyed]
   // Mesos also deactivates an agent that is away, if it knows its id.
@@ -113,16 +119,20 @@ export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): Vol
     : held.length > 0 && ` These have a volume there, and stay down if their task ends: ${listServices(held)}.`
   const awayText = `The volumes on ${listNodes(away)} are unknown, for lack of an answer. A deactivation keeps them.`
   const waitingText = `In the restored data, instances of ${listServices(waiting)} have a volume that no longer exists. They wait for it, and do not start.`
-  const regainedText = `Until it is restarted, Marathon still destroys the volumes of ${listServices(regained)} when Mesos offers them. Before you activate ${listNodes(regained)}:  dcosctl node exec --masters --sudo -- systemctl restart ${dcosUnits.marathon}`
-  // An instance without volumes would only make the plan larger.
-  const znodes = restored.znodes.filter(znode => Object.keys(znode).length > 2)
+  const znodes = toPlannedZnodes(restored.znodes)
+  const knownKeys = new Set(bound.flatMap(({ volumes }) => volumes))
+  const regained = atRisk.unknownNow.filter(({ key, isDeactivated }) => isDeactivated && knownKeys.has(key))
   const accepted = [...lost, ...released].map(({ id }) => id)
   return {
     deactivate: [...toDeactivate(keptOn).values()],
     keptOn: keptOn.map(({ agentId }) => agentId),
     // A loss of unknown size covers any.
     check: unasked.length > 0 ? undefined : { ask: 'volumes-kept', restored: { ...restored, znodes }, accepted },
-    stayDown: takesAll ? 'all' : [...waiting, ...held].map(({ service }) => service),
+    // A recovery does not read the present znodes.
+    keptVolumes: (atRisk.before.length === 0 ? kept : [...kept, ...orphaned]).flatMap(({ id, key, service }) => {
+      const owner = atRisk.boundNow.find(({ volumes }) => volumes.includes(key))
+      return owner || atRisk.before.length === 0 ? { id, service: owner?.service ?? service } : []
+    }),
     notes: omitFalse(
       ...loss.notes,
       waiting.length > 0 && uncomparedLossNote(waitingText),
@@ -134,7 +144,7 @@ export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): Vol
           kept.map(formatVolume),
         ),
       away.length > 0 && changeNote(awayText),
-      regained.length > 0 && changeNote(regainedText),
+      regained.length > 0 && changeNote(`The volumes of ${listServices(regained)} get their instances back.`),
       orphaned.length > 0 &&
         changeNote(
           `The restored data has no scheduler for the volumes of ${listServices(orphaned)}. They stay on ${listNodes(orphaned)}.`,
@@ -146,7 +156,9 @@ export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): Vol
       kept.length > 0 &&
         `Only the deactivation of ${listNodes(kept)} keeps the volumes of ${listServices(kept)}. No task starts there.`,
       away.length > 0 && awayText,
-      regained.length > 0 && regainedText,
+      regained.length > 0 &&
+        !replacesAll(restored) &&
+        suggest`To start ${listServices(regained)} with the data:  dcosctl node activate ${[...new Set(regained.map(({ node }) => node))]}`,
       waiting.length + keptOn.length > 0 && suggest`See what you can do about that:  dcosctl status`,
     ),
   }
@@ -161,8 +173,12 @@ export const decideKeptVolumes = (volumes: readonly UnknownVolume[]) =>
   })
 
 /** The volumes come first in the summary, since nothing else is lost for good. */
-export const addVolumeNotes = (
+export function addVolumeNotes(
   plan: DcosPlan,
-  decision: Pick<VolumeDecision, 'notes' | 'reportNotes'> | undefined,
-): DcosPlan =>
-  decision?.notes.length ? addNotesFirst(plan, [...decision.notes, ...decision.reportNotes.map(onlyInReport)]) : plan
+  decision: Pick<VolumeDecision, 'notes' | 'reportNotes' | 'keptVolumes'> | undefined,
+): DcosPlan {
+  if (!decision?.notes.length) return plan
+  const { notes, reportNotes, keptVolumes = [] } = decision
+  const noted = addNotesFirst(plan, [...notes, ...reportNotes.map(onlyInReport)])
+  return keptVolumes.length > 0 ? { ...noted, keptVolumes } : noted
+}

@@ -17,7 +17,6 @@ import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts
 import {
   askAgentsForVolumes,
   fetchVolumes,
-  findVolumesNotLoaded,
   readLiveSchedulerZnodes,
   withWholeFolders,
 } from '../../../cluster/discovery/volumes.ts'
@@ -61,7 +60,8 @@ export async function assessVolumes(
   const atRisk = findVolumesAtRisk(seen, live ?? (await readLiveSchedulerZnodes(ctx, roots)), restored)
   const isOld = async () =>
     isOlderMesosVersion(await fetchMesosVersion(await getMesosLeaderClient(ctx)), minDrainMesosVersion)
-  const keepObstacle = seen.hasLeader ? atRisk.destroyed.length > 0 && (await isOld()) && 'old-mesos' : 'no-leader'
+  const mayKeep = atRisk.destroyed.length + atRisk.unasked.length > 0
+  const keepObstacle = seen.hasLeader ? mayKeep && (await isOld()) && 'old-mesos' : 'no-leader'
   return {
     ...atRisk,
     destroyed: await withWholeFolders(ctx, atRisk.destroyed),
@@ -75,7 +75,9 @@ export async function findKeptVolumes(
   volumes: readonly Volume[],
 ): Promise<readonly UnknownVolume[]> {
   if (volumes.length === 0) return []
-  const { destroyed, bound } = compareVolumes({ volumes, silent: [] }, await readLiveSchedulerZnodes(ctx))
-  const notLoaded = await findVolumesNotLoaded(ctx, volumes, bound)
-  return withWholeFolders(ctx, [...destroyed.filter(({ isReleased }) => !isReleased), ...notLoaded])
+  const { destroyed } = compareVolumes({ volumes, silent: [] }, await readLiveSchedulerZnodes(ctx))
+  return withWholeFolders(
+    ctx,
+    destroyed.filter(({ isReleased }) => !isReleased),
+  )
 }

@@ -1,18 +1,18 @@
-// Checks that Marathon has caught up with its restored state. It asks Mesos, since Marathon counts ended tasks for a while.
+// Checks that the schedulers have caught up with their restored state. A task counts only if its scheduler keeps it.
 
 import { errorMessage, ignoreMissing } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { fetchAppHealth } from '../../../clients/marathon/app-health.ts'
 import { fetchTasksWithResources } from '../../../clients/mesos/task-resources.ts'
-import { NoNodeError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
+import { NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
-import { identifyTask } from '../../../cluster/discovery/task-snapshot.ts'
+import { fetchServices } from '../../../cluster/discovery/services.ts'
+import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../cluster/discovery/volumes.ts'
 import { buildZookeeperSessionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
@@ -36,39 +36,49 @@ export async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySe
   }
 }
 
-export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps }, ctx) => {
-  const wanted = 'the tasks that the restored Marathon wants, and no others'
+export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, served = [] }, ctx) => {
+  const wanted = 'the tasks that the restored data wants, and no others'
+  const remedy = suggest`see:  dcosctl status`
   try {
-    const { marathon, info } = await findMarathonLeader(ctx)
-    const [liveApps, tasks] = await Promise.all([
-      fetchAppHealth(marathon),
+    const [{ info }, services, tasks] = await Promise.all([
+      findMarathonLeader(ctx),
+      fetchServices(ctx),
       getMesosLeaderClient(ctx).then(fetchTasksWithResources),
     ])
-    const knownIds = await fetchKnownTaskIds(ctx)
+    // A whole restore needs no login to ZooKeeper. Only a service that has served is worth reading its files.
+    const znodes = await (served.length > 0 ? readLiveSchedulerZnodes : walkSchedulerZnodes)(ctx)
+    if (!znodes) return { well: true, saw: noLogin, wanted, warning: noLogin }
+    const knownIds = new Set(znodes.flatMap(({ taskIds = [] }) => taskIds))
+    const byName = new Map(services.map(service => [`${service.kind === 'framework'} ${service.name}`, service]))
+    /** Says what a service lacks of these instances. An app that somebody has scaled down or deleted needs fewer. */
+    const describeLack = (name: string, instances: number, isFramework = false): string | [] => {
+      const service = byName.get(`${isFramework} ${name}`)
+      const kept = service?.instances.filter(({ taskId, mayServe }) => mayServe && knownIds.has(taskId)) ?? []
+      const count = Math.min(kept.length, service?.servingCount ?? 0)
+      const wantedCount = isFramework ? instances : Math.min(instances, service?.wantedCount ?? 0)
+      return count < wantedCount ? `${name} (${count} of ${wantedCount})` : []
+    }
+    const servedApps = new Set(served.flatMap(({ name, isFramework }) => (isFramework ? [] : name)))
+    const starting = [
+      ...served.flatMap(({ name, canReturn, isFramework }) => describeLack(name, canReturn, isFramework)),
+      ...apps.flatMap(({ id, instances }) => (servedApps.has(id) ? [] : describeLack(id, instances))),
+    ]
+    const lacking = served.flatMap(({ name, instances, isFramework }) => describeLack(name, instances, isFramework))
+    const down = lacking.length > 0 && { down: lacking }
     const running = tasks.filter(({ framework, outcome }) => framework.id === info.frameworkId && outcome === 'running')
     const unknownCount = running.filter(({ id }) => !knownIds.has(id)).length
-    const serving = running.filter(({ id, isServing }) => isServing && knownIds.has(id))
-    const servingByApp = Map.groupBy(
-      serving.map(task => identifyTask({ ...task, framework: { name: 'marathon' } })),
-      ({ service }) => service,
-    )
-    const wantedByApp = new Map(liveApps.map(({ id, instances }) => [id, instances]))
-    const starting = apps.flatMap(({ id, instances }) => {
-      const count = new Set(servingByApp.get(id)?.map(({ name }) => name)).size
-      const wantedCount = Math.min(instances, wantedByApp.get(id) ?? 0)
-      return count < wantedCount ? `${id} (${count} of ${wantedCount})` : []
-    })
     const problems = [
       ...(starting.length > 0 ? [`Still starting: ${formatShortList(starting, ', ', 20)}`] : []),
       ...(unknownCount > 0 ? [`Marathon has yet to end ${formatCount(unknownCount, 'newer task')}`] : []),
     ]
-    if (problems.length === 0) return { well: true, saw: `${formatCount(serving.length, 'task')} in Mesos`, wanted }
-    return { well: false, onlyWarns: true, saw: problems.join('. '), wanted, remedy: suggest`see:  dcosctl status` }
+    return problems.length === 0
+      ? { well: true, saw: `${formatCount(running.length, 'task')} in Mesos`, wanted, ...down }
+      : { well: false, onlyWarns: true, saw: problems.join('. '), wanted, remedy, ...down }
   } catch (error) {
-    // A whole restore needs no login to ZooKeeper, and its data is in place by now.
-    const saw = `Can't tell whether the apps run again: ${errorMessage(error)}`
-    return error instanceof ZookeeperRefusedError
-      ? { well: true, saw, wanted, warning: saw }
-      : { well: false, unknown: true, onlyWarns: true, saw, wanted }
+    const saw = `Can't tell whether the services run again: ${errorMessage(error)}`
+    const down = served.length > 0 && { down: served.map(({ name }) => `${name} (unknown)`) }
+    return { well: false, unknown: true, onlyWarns: true, saw, wanted, ...down }
   }
 }
+
+const noLogin = "Can't tell whether the services run again: ZooKeeper does not let dcosctl read their znodes"

@@ -22,16 +22,16 @@ import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { ActionOf, ZookeeperImageAction } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { addNotes, changeNote, wayBackNote } from '../../../plan/notes.ts'
+import { addNotes, addNotesFirst, changeNote, wayBackNote } from '../../../plan/notes.ts'
 import type { VolumeGuard } from '../../../plan/volumes.ts'
 import { getBackupConnectionString } from '../../../store/restorable.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
 import { addApplicationNotes } from '../applications/assess.ts'
-import { listRunningApps, marathonApplication } from '../applications/marathon.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { collectApplicationZnodes, readLiveInstallations } from '../applications/read-znodes.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { findRestarts } from '../schedulers/find-restarts.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
 import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
@@ -125,13 +125,14 @@ export async function planRestoreOfTree(
   }
   const appOptions = await loadApplicationOptions(ctx, source.takenAt, options.forApplications)
   const volumes = atRisk && decideVolumes(atRisk, options.forApplications?.keepVolumes)
+  const activate = source.deactivated?.filter(({ id }) => !volumes?.keptOn.includes(id)) ?? []
+  const restarts = atRisk && (await findRestarts(ctx, atRisk, { deactivate: volumes?.deactivate ?? [], activate }))
   const appAssessment = await askAndAssessApplications(
     ctx,
     { backup: backupAppZnodes, liveTrees: liveAppZnodesPerGroup, root: '/', mode: 'whole', deletions },
-    { ...appOptions, knowsAgents: atRisk !== undefined },
+    { ...appOptions, knowsAgents: atRisk !== undefined, knowsTasks: restarts?.awaited.served !== undefined },
     options.acceptedRisks ?? [],
   )
-  const activate = source.deactivated?.filter(({ id }) => !volumes?.keptOn.includes(id)) ?? []
   const znodeEdits = (await target.editTree?.(verifiedBackupState.state, appAssessment.edits)) ?? appAssessment.edits
   const gateTimeouts = getGateTimeouts(ctx.file)
   const action: ZookeeperImageAction = {
@@ -151,7 +152,7 @@ export async function planRestoreOfTree(
     stoppedApps: appAssessment.stoppedApps,
     volumes,
     activate,
-    apps: listRunningApps(backupAppZnodes.get(marathonApplication, '/marathon')),
+    awaited: restarts?.awaited,
     timeouts: gateTimeouts,
     sample: await pickZnodeSample(verifiedBackupState.state, new Set(znodeEdits?.leaveOut)),
     action,
@@ -176,7 +177,10 @@ export async function planRestoreOfTree(
     deactivatedText !== '' &&
       wayBackNote(`The rollback activates ${deactivatedText} again, and the services start with their data.`),
   )
-  return addVolumeNotes(addNotes(addApplicationNotes(plan, appAssessment), agentNotes), volumes)
+  return addVolumeNotes(
+    addNotes(addApplicationNotes(addNotesFirst(plan, restarts?.notes ?? []), appAssessment), agentNotes),
+    volumes,
+  )
 }
 
 async function assessVolumesOfTree(

@@ -36,7 +36,8 @@ const meanings: Readonly<Record<string, string>> = {
     "Parts of the backup are damaged, and the recovery goes on without them. This can concern etcd, the users, the list of tasks, or a master's files.",
   'empty-group': 'No file defines an app in the group that `--prune` names, so all its apps are deleted.',
   'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
-  'end-newer-tasks': 'Schedulers may end the tasks that were started after the recovered data was written.',
+  'end-newer-tasks':
+    'Schedulers may end the tasks that are newer than the restored data. A restore needs it if a service with volumes loses more instances at once than it can spare.',
   'known-bug': 'This release of ZooKeeper is known to lose data.',
   'kraft-migration':
     'Kafka has begun to migrate to KRaft, and the restored metadata may contradict that of its controllers.',

@@ -6,6 +6,8 @@ const comparison = 'src/cluster/dcos/volumes.ts'
 const decision = `${restore}/volumes/decide.ts`
 const tests = 'test/unit/operations/restore'
 const [compare, guards, plans] = ['compare', 'guards', 'plans'].map(name => `${tests}/volumes/${name}.test.ts`)
+const schedulers = `${restore}/schedulers`
+const [byPath, restarts] = ['by-path', 'restarts'].map(name => `${tests}/schedulers/${name}.test.ts`)
 const recovery = 'test/unit/operations/recover/plan.test.ts'
 
 const of = (name: string, rule: string, file: string, find: string, replace: string, test = ''): Mutation => ({
@@ -118,9 +120,9 @@ export const volumeMutations: readonly Mutation[] = [
   of(
     'path',
     'A restore by path asks about volumes.',
-    `${restore}/subtree/plan-subtree.ts`,
-    'dcosFacts && touchesScheduler',
-    'false',
+    `${schedulers}/assess-path.ts`,
+    'isEnsemble(ctx) || !hasVolumes',
+    'true',
     plans,
   ),
   of(
@@ -148,14 +150,6 @@ export const volumeMutations: readonly Mutation[] = [
     guards,
   ),
   of(
-    'not-loaded',
-    'The running Marathon must know the volume too.',
-    `${restore}/volumes/survey.ts`,
-    ', ...notLoaded]',
-    ']',
-    guards,
-  ),
-  of(
     'registry',
     'A restored registry activates no agent that keeps a volume.',
     `${restore}/replicated-log/plan-replicated-log.ts`,
@@ -175,8 +169,88 @@ export const volumeMutations: readonly Mutation[] = [
     'apps',
     'A restore counts only the tasks that Marathon knows.',
     `${restore}/zookeeper/apps-restarted-gate.ts`,
-    'isServing && knownIds.has(id)',
-    'isServing',
+    'mayServe && knownIds.has(taskId)',
+    'mayServe',
     plans,
+  ),
+  of(
+    'old-mesos',
+    'Before DC/OS 2.0, no agent that is away is deactivated.',
+    `${restore}/volumes/survey.ts`,
+    ' + atRisk.unasked.length',
+    '',
+    guards,
+  ),
+  of(
+    'stopped',
+    'No znode of a running scheduler is written.',
+    `${schedulers}/gates.ts`,
+    'running.length === 0',
+    'true',
+    byPath,
+  ),
+  of(
+    'cannot-stop',
+    "A scheduler that dcosctl can't stop refuses a restore by path.",
+    `${schedulers}/plan-stop.ts`,
+    'blocked.length > 0',
+    'false',
+    byPath,
+  ),
+  of(
+    'timer',
+    'A scheduler that has started too early is restarted.',
+    `${schedulers}/steps.ts`,
+    "!== 'disarmed'",
+    "=== 'absent'",
+    byPath,
+  ),
+  of(
+    'settings',
+    'An SDK scheduler starts with the settings of its znodes.',
+    `${schedulers}/steps.ts`,
+    'stepsToAwait.length > 1',
+    'true',
+    byPath,
+  ),
+  of(
+    'version',
+    "Another version's state is not mixed into Marathon's.",
+    `${schedulers}/marathon-version.ts`,
+    'saved === live',
+    'true',
+    byPath,
+  ),
+  of(
+    'shrink',
+    'Older settings of a service with newer volumes need an acceptance.',
+    `${schedulers}/older-settings.ts`,
+    'newer.length === 0',
+    'true',
+    byPath,
+  ),
+  of(
+    'spare',
+    'A service with volumes loses no more than it can spare without an acceptance.',
+    `${schedulers}/restarts.ts`,
+    "service.holds === 'volume'",
+    'false',
+    restarts,
+  ),
+  of(
+    'outage',
+    "A service that can't return needs an acceptance.",
+    `${schedulers}/restarts.ts`,
+    'fate.canReturn < fate.expected',
+    'false',
+    restarts,
+  ),
+  of(
+    'down',
+    'A restore that leaves a service down exits with 3.',
+    `${restore}/outcome.ts`,
+    'down.length === 0',
+    'true',
+    restarts,
   ),
 ]

@@ -123,6 +123,8 @@ const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'calico-network',
 const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered', 'old-masters-silent']
 /** test/unit/operations/restore/volumes */
 const ofRestoredApps: Check['ask'] = 'apps-restarted'
+/** test/unit/operations/restore/schedulers */
+const ofSchedulers: readonly Check['ask'][] = ['schedulers-stopped', 'metronome-answers']
 /** test/unit/operations/restore/applications */
 const ofApplications: Check['ask'] = 'applications-stopped'
 /** test/unit/operations/members */
@@ -160,6 +162,7 @@ const testedElsewhere = [
   ofDatabases,
   ofRecovery,
   ofRestoredApps,
+  ofSchedulers,
 ].flat()
 
 test.each(checks.filter(({ ask }) => !testedElsewhere.includes(ask)))(

@@ -57,17 +57,16 @@ test('a whole restore counts the instances that Marathon will kill and start', (
   ])
 })
 
-test('Marathon and Mesos get a warning: anywhere by their znodes, and on DC/OS at their usual paths', () => {
+test('Mesos gets a warning: anywhere by its znodes, and on DC/OS at its usual path', () => {
   const leader = { bytes: 'm1:8080', text: 'm1:8080', isEphemeral: true, mtimeMs: 0 }
   const live = [new Map(marathon()).set('/prod/leader-curator/latch-0', leader)]
   const onDcos = (root: string) =>
     assess({ root, from: empty, live: [empty], installationById: dcosInstallations }).text
 
-  expect(assess({ root: '/prod/state', from: marathon(), live }).text).toMatch(/^\/prod is Marathon's.*runs on m1:8080/)
   expect(assess({ root: '/m', from: change(empty, { '/m/log_replicas': '' }), live }).text).toMatch(
     /^\/m is the election/,
   )
-  expect(onDcos('/')).toMatch(/systemctl stop dcos-mesos-master.*systemctl stop dcos-marathon/s)
+  expect(onDcos('/')).toMatch(/systemctl stop dcos-mesos-master/)
   expect(onDcos('/shop')).toBe('')
 })
 
@@ -103,6 +102,8 @@ test('a task that was started again is killed too, and the apps that lose all in
 
   expect(text).toContain('These apps lose all their instances at once: /db, /new.')
   expect(notes.flatMap(({ losses = [] }) => losses.map(({ count }) => count))).toEqual([1, 2])
+  expect(assess({ root: '/prod', mode: 'mirror', from, live: [live] }).text).toBe(text)
+  expect(assess({ root: '/prod', mode: 'merge', from, live: [live] }).text).toBe('')
 })
 
 test("where no agent can be asked, Marathon's newer volumes are known from its znodes, and need an acceptance", () => {

@@ -199,12 +199,6 @@ describe(name, unless(why), () => {
     expect(await held(await server.pipe(), '/not-mine')).toEqual(new Map())
   })
 
-  test('the plan names what a service has in memory, and what to stop first', async () => {
-    const notes = noteTexts(await planned('/marathon'))
-
-    expect(notes.join('\n')).toMatch(/\/marathon is Marathon's apps.*systemctl stop dcos-marathon/)
-  })
-
   test.for([
     ['/mesos/log_replicas', {}, "members of Mesos'"],
     ['/dcosctl', {}, "dcosctl's own"],

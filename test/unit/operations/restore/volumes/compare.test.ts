@@ -7,6 +7,7 @@ import { compareVolumes, findVolumesAtRisk } from '../../../../../src/cluster/dc
 import { fetchVolumes } from '../../../../../src/cluster/discovery/volumes.ts'
 import { checkSchema } from '../../../../../src/plan/checks.ts'
 import type { RestoredZnodes } from '../../../../../src/plan/volumes.ts'
+import { toPlannedZnodes } from '../../../../../src/plan/volumes.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
 import fc from '../../../../utils/fast-check.ts'
 import {
@@ -102,13 +103,6 @@ describe('Marathon', () => {
       const { destroyed } = compareVolumes({ ...seen, volumes }, readZnodes({ ...recordedTree, [path]: marked }))
       expect(destroyed).toMatchObject([{ service: '/toplevel', isReleased: false }])
     }
-  })
-
-  test('has to be restarted if a restore by path gives it an instance back', async () => {
-    const byPath = await compare(cluster(), recordedTree, earlierTree, { path: '/marathon', how: 'overwrite' })
-
-    expect(byPath.regained.map(({ service }) => service).toSorted()).toEqual(newer)
-    expect((await compare(cluster(), recordedTree, earlierTree)).regained).toEqual([])
   })
 
   test('waits for a volume that is gone, but may still find one on an agent that is away', async () => {
@@ -234,7 +228,11 @@ test('whatever a znode holds, it is read without an error, and fits into a plan'
         const whole = defined(everyKind[path])
         const from = at % (whole.length + 1)
         const data = Buffer.concat([whole.subarray(0, from), bytes, whole.subarray(from + cut)])
-        const restored = { znodes: [readSchedulerZnode(path, () => data)], path: '/', how: 'mirror' }
+        const restored = {
+          znodes: toPlannedZnodes([defined(readSchedulerZnode(path, () => data))]),
+          path: '/',
+          how: 'mirror',
+        }
         checkSchema.parse({ ask: 'volumes-kept', restored, accepted: [] })
       },
     ),

@@ -1,16 +1,22 @@
 // What stands between a volume and a scheduler that does not know it: refusals, gates, `node activate` and `check`.
 
+import { join } from 'node:path'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
-import { fetchInstanceIds } from '../../../../../src/clients/marathon/instances.ts'
+import { resumablePlanFields } from '../../../../../runbooks/common.ts'
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { createJournal } from '../../../../../src/engine/journal-file.ts'
+import { getRunsFolder } from '../../../../../src/engine/runs.ts'
+import { systemClock } from '../../../../../src/engine/system-clock.ts'
 import { createHealthCheckDataSource } from '../../../../../src/health/checklist/health-check-data.ts'
 import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volumes.ts'
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
 import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
 import { planNodeActivate } from '../../../../../src/operations/nodes/plan-drain.ts'
-import { decideVolumes } from '../../../../../src/operations/restore/volumes/decide.ts'
+import { addVolumeNotes, decideVolumes } from '../../../../../src/operations/restore/volumes/decide.ts'
 import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
+import { stage, step } from '../../../../../src/plan/builders.ts'
 import { applyConsent, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
+import { getNameOfBackupBeforeRestore } from '../../../../../src/store/manifest.ts'
 import { accepting } from '../../../../utils/consent.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
 import { firstList, noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
@@ -20,12 +26,9 @@ import { contextOf } from '../restore-backup.ts'
 import { defined, giveRecordedVolumes, holderOf, readZnodes, recordedTree, type Tree, without } from './recorded.ts'
 
 vi.mock('../../../../../src/cluster/discovery/volumes.ts', { spy: true })
-vi.mock('../../../../../src/clients/marathon/instances.ts')
 
 beforeEach(() => {
   vi.stubEnv('XDG_STATE_HOME', scratch())
-  const taskIds = readZnodes(recordedTree).flatMap(({ task }) => task ?? [])
-  vi.mocked(fetchInstanceIds).mockResolvedValue(taskIds)
   return () => void vi.unstubAllEnvs()
 })
 
@@ -129,6 +132,18 @@ describe('a restore that lacks a volume', () => {
     expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(/\/data\/paused.*before DC\/OS 2\.0.*cp -a/s)
   })
 
+  test("can't keep the volumes of an agent that is away before DC/OS 2.0 either", async () => {
+    const { fake } = cluster()
+    fake.node('m1').mesosVersion = '1.8.2'
+    fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
+    fake.unreachableAgents = 1
+
+    const refusal = await refusalOf(decide(fake, { keeps: true }, recordedTree))
+
+    expect(refusal).toMatch(/The loss on old-S7 is unknown.*before DC\/OS 2\.0/s)
+    expect(refusal).not.toContain('add:  --keep-volumes')
+  })
+
   test('finds it without a Mesos leader, and leads to a recovery to keep it', async () => {
     const { fake } = cluster()
     loseLeader(fake)
@@ -192,27 +207,53 @@ describe('a kept volume', () => {
     expect(reportTexts(plan).join()).toContain('/data/paused')
   })
 
-  test('does so too while only ZooKeeper has its instance, and the running Marathon has not read it', async () => {
-    const { fake, holder } = keeping(recordedTree)
-    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [holder.name])))).toBe('no refusal')
-    expect(await say(fake)).toBe('')
-
-    vi.mocked(fetchInstanceIds).mockResolvedValue([])
-
-    expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [holder.name])))).toContain('/data/paused')
-    expect(await say(fake)).toMatch(/Marathon has not read.*DELETE 127.0.0.11:8080\/v2\/leader/s)
-  })
-
   test('is named by `status` and `check`, with what to do', async () => {
     const { fake, holder } = keeping()
 
     expect(await say(fake)).toMatch(
       new RegExp(
-        `/data/paused on ${holder.name}, after a restore or a deletion\\. It destroys them as soon as you activate(?!.*run rollback)`,
+        `/data/paused on ${holder.name}, after a restore or a deletion\\. It destroys them as soon as you activate(?!.*run rollback).*restore BACKUP --only service:/data/paused`,
         's',
       ),
     )
     expect(await say(cluster(older).fake)).toMatch(/when it next starts something in their role.*node drain/s)
+  })
+
+  test('gets its command from the run that has kept it, with the backup from before that run', async () => {
+    const { fake, holder } = keeping()
+    const { ctx } = fake
+    const atRisk = await assessVolumes(
+      ctx,
+      { znodes: readZnodes(older), path: '/', how: 'mirror' },
+      readZnodes(recordedTree),
+    )
+    const backUp = step('take', 'Back up', { do: 'back-up-before-restore', store: '/s', encryption: 'none' })
+    const plan = {
+      ...resumablePlanFields('restore-zookeeper', ctx.file.cluster),
+      ...{ title: 'Restore', notes: [], accepted: [], stages: [stage('way-back', 'Back up', [backUp])] },
+    }
+    const [keeper, later] = ['2026-11-21T030000Z-0001', '2026-11-21T040000Z-0002']
+    for (const run of [keeper, later]) {
+      const journal = await createJournal(join(getRunsFolder(process.env, 'orchard'), run), systemClock)
+      const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
+      await journal.append([
+        {
+          event: 'run-started',
+          run,
+          by,
+          plan: run === keeper ? addVolumeNotes(plan, decideVolumes(atRisk, true)) : plan,
+        },
+        { event: 'step-started', part: 'way-back/take' },
+        { event: 'step-finished', part: 'way-back/take', found: 'absent', evidence: '' },
+        { event: 'run-finished' },
+      ])
+      await journal.close()
+    }
+
+    const advice = await say(fake)
+
+    expect(advice).toContain(`dcosctl restore ${getNameOfBackupBeforeRestore(keeper)} --only service:/data/paused\n`)
+    expect(advice).toContain(`dcosctl node activate ${holder.name}\n`)
   })
 
   test('on an agent that does not answer is named', async () => {

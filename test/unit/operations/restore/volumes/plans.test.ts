@@ -95,7 +95,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     const plan = (flags: object) => planRestore(ctx, backup, { only: 'path:/marathon/state', how: 'mirror', ...flags })
 
     await expect(accepting(plan({}))).rejects.toThrow('/data/paused')
-    expect(idsOf(await plan({ how: 'merge' }))).toContain('subtree/volumes subtree/restore')
+    expect(idsOf(await plan({ how: 'merge' }))).toContain('subtree/volumes subtree/schedulers-stopped subtree/restore')
     expect(idsOf(await plan({ 'keep-volumes': true }))).toContain(
       `subtree/deactivate-${holderOf({ ctx, ...fake }).name} subtree/volumes`,
     )
@@ -105,8 +105,8 @@ describe('on a real server', unless(ensembleUnavailable), () => {
   test('the last gate of a restore counts the tasks in Mesos that Marathon knows', async () => {
     const fake = besideServer()
     const taskId = readZnodes(recordedTree).find(({ owner }) => owner === '/toplevel')?.task ?? ''
-    fake.marathon.apps = [{ id: '/toplevel', instances: 1, tasksRunning: 0, tasksUnhealthy: 0 }]
     const ask = (...ids: string[]) => {
+      fake.marathon.apps = [{ id: '/toplevel', instances: 1, tasksRunning: ids.length, tasksUnhealthy: 0 }]
       const tasks = ids.map(id => ({ id, slave_id: 'S', state: 'TASK_RUNNING' }))
       fake.frameworks.splice(0, 1, {
         id: fake.marathon.frameworkId ?? '',

@@ -118,6 +118,8 @@ interface SdkTask {
   readonly isOfExecutor?: boolean
   readonly hasFailed?: boolean
   readonly override?: string
+  /** Each start of a task has another id. */
+  readonly start?: number
   readonly namespace?: string
 }
 
@@ -127,13 +129,13 @@ export function sdkTree(service: SdkService, tasks: Record<string, SdkTask>): Tr
   const tree: Tree = { [`${root}/FrameworkID`]: encode(value(), { value: service.frameworkId }) }
   for (const [
     name,
-    { volume, agentId = '68f22737-S0', isOfExecutor, hasFailed, override, namespace },
+    { volume, agentId = '68f22737-S0', isOfExecutor, hasFailed, override, namespace, start = 1 },
   ] of Object.entries(tasks)) {
     const folder = `${root}${namespace ? `/Services/${namespace}` : ''}/Tasks/${name}`
     const [cpus, disk] = [sdkVolume(service, `cpus-${volume}`, 'cpus'), sdkVolume(service, volume)]
     tree[`${folder}/TaskInfo`] = encode(taskInfo, {
       name,
-      task_id: { value: `${name}__1` },
+      task_id: { value: `${service.name.replaceAll('/', '.')}__${name}__${start}` },
       slave_id: { value: agentId },
       resources: isOfExecutor ? [cpus] : [cpus, disk],
       executor: { resources: isOfExecutor ? [disk] : [] },

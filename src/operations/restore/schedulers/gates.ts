@@ -1,0 +1,39 @@
+// Checks that no scheduler runs whose znodes a restore is about to change, and that Metronome is back.
+
+import { formatShortList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { readBackedUpSubtree } from '../subtree/read-subtree.ts'
+import { compareSubtree } from '../subtree/reconcile-subtree.ts'
+import { toRestoreModeAndCutoff } from '../subtree/restore-subtree.ts'
+import { findTouchedSchedulers } from './find-schedulers.ts'
+
+/** It compares again, since a scheduler may have started or written since the plan was made. */
+export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (check, ctx, signal) => {
+  const wanted = 'no running scheduler whose znodes change'
+  const { wanted: subtree, login } = await readBackedUpSubtree(ctx, check)
+  const schedulers = await withBatchClient(
+    ctx,
+    async client => {
+      const { difference } = await compareSubtree(client, subtree, toRestoreModeAndCutoff(check))
+      return findTouchedSchedulers(client, check.into, difference)
+    },
+    { signal, ...login },
+  )
+  const running = schedulers.filter(({ isChanged, servers }) => isChanged && servers.length > 0)
+  if (running.length === 0) return { well: true, saw: wanted, wanted }
+  return {
+    well: false,
+    saw: running.map(({ name, servers }) => `${name} runs on ${formatShortList(servers)}`).join('; '),
+    wanted,
+    remedy: suggest`make a new plan, after:  dcosctl run abandon --reason '…'`,
+  }
+}
+
+export const metronomeAnswersCheck: GateCheck<'metronome-answers'> = async (_, ctx) => ({
+  well: true,
+  saw: `${(await findMetronomeLeader(ctx)).node} leads`,
+  wanted: 'a leader',
+})

@@ -1,0 +1,119 @@
+// @module-tag extended
+// An operator loses the instance of a volume by a restore, and types only what dcosctl prints. Judged by the agents' disks.
+import { describe, expect, test } from 'vitest'
+import { databasesMissing } from '../../lab/cockroach-program.ts'
+import { labUnavailable } from '../../lab/lab.ts'
+import { realMesosMissing } from '../../lab/real-mesos/install.ts'
+import {
+  askScheduler,
+  listRunningPods,
+  readPodFiles,
+  startService,
+  untilServiceIsComplete,
+  writePodFiles,
+} from '../../lab/sdk.ts'
+import {
+  askMarathon,
+  killAppTasks,
+  listVolumeFolders,
+  readVolumeFiles,
+  startAppWithVolume,
+  untilAppRuns,
+  writeVolumeFile,
+} from '../../lab/volumes.ts'
+import { unless } from '../../utils/needs.ts'
+import { recoverySite } from '../helpers/recovery-site.ts'
+
+const missing = labUnavailable({ s3: false }) ?? realMesosMissing() ?? databasesMissing()
+const patiently = { timeout: 60_000, interval: 500 }
+
+describe('after a restore from before a volume', unless(missing), () => {
+  const site = recoverySite({ masters: 1, agents: 3 })
+  const { type } = site
+  const confirmed = (command: string, exit = 0) => type(`${command} --confirm lab`, exit)
+
+  /** Returns the commands that `status` then prints. No step can be left out on the way there. */
+  async function restoreKeepingVolumes(expectFiles: () => void) {
+    const restore = 'restore latest --only zookeeper'
+    expect(await confirmed(restore, 10)).toContain('add: --keep-volumes')
+    const refusal = await confirmed(`${restore} --keep-volumes`, 10)
+    const acceptances = [...new Set(refusal.match(/--accept [\w:/-]+/g))].join(' ')
+    expect(acceptances).not.toContain('lose-volumes')
+    expectFiles()
+
+    const ending = await confirmed(`${restore} --keep-volumes ${acceptances} --reason test`, 3)
+
+    expect(ending).toMatch(/are not back.*dcosctl status/)
+    expectFiles()
+    const status = await type('status')
+    expect(status).not.toMatch(/node exec|path:|BACKUP|RUN/)
+    const [activate = ''] = status.match(/(?<=dcosctl )node activate( a\d)+/) ?? []
+    return { restores: status.match(/(?<=dcosctl )restore \S+ --only \S+/g) ?? [], activate }
+  }
+
+  /** Leaves out each restore, and then the activation. */
+  async function follow(
+    { restores, activate }: Awaited<ReturnType<typeof restoreKeepingVolumes>>,
+    expectFiles: () => void,
+  ) {
+    for (const restore of restores) {
+      expect(await confirmed(activate, 10)).toContain('--accept lose-volumes')
+      expect(await confirmed(restore)).toContain('dcosctl node activate')
+      expectFiles()
+    }
+    await confirmed(activate)
+  }
+
+  test('a replaced and a new app run on their files again', async () => {
+    const { lab } = site
+    const apps = ['/data/replaced', '/new/eu/orders']
+    await startAppWithVolume(lab, '/data/replaced', { agent: 'a2' })
+    const [first] = listVolumeFolders(lab)
+    await type('backup')
+    await killAppTasks(lab, '/data/replaced', { wipe: true })
+    await expect.poll(() => listVolumeFolders(lab).map(({ id }) => id === first?.id), patiently).toEqual([false])
+    await untilAppRuns(lab, '/data/replaced')
+    await startAppWithVolume(lab, '/new/eu/orders', { agent: 'a2' })
+    for (const id of apps) writeVolumeFile(lab, id, 'paid')
+    const expectFiles = () => expect(apps.map(id => readVolumeFiles(lab, id))).toEqual([['paid'], ['paid']])
+
+    const commands = await restoreKeepingVolumes(expectFiles)
+    expect(commands.restores).toHaveLength(2)
+    await startAppWithVolume(lab, '/data/later', { container: null })
+    await follow(commands, expectFiles)
+
+    for (const id of [...apps, '/data/later']) await untilAppRuns(lab, id)
+    expectFiles()
+    await type('check volumes-known')
+    for (const id of apps) await askMarathon(lab, 'DELETE', `/v2/apps${id}`)
+    await expect.poll(() => listVolumeFolders(lab), patiently).toEqual([])
+  })
+
+  test('an SDK service with a replaced and a new pod runs on its files again', async () => {
+    const { lab } = site
+    const [name, options] = ['data/cassandra', { role: 'data', allowsDecommission: true, oneTimeTask: 'repair' }]
+    await startService(lab, name, { ...options, pods: 2 })
+    writePodFiles(lab, name, 'old')
+    await type('backup')
+    await askScheduler(lab, name, 'POST', '/v1/pod/node-1/replace')
+    await expect.poll(() => readPodFiles(lab, name), patiently).toEqual(['old', undefined])
+    await untilServiceIsComplete(lab, name)
+    await startService(lab, name, { ...options, pods: 3 })
+    writePodFiles(lab, name, 'rows')
+    const expectFiles = () => expect(readPodFiles(lab, name)).toEqual(['rows', 'rows', 'rows'])
+    expect(await confirmed(`restore latest --only marathon:/${name} --how overwrite`, 10)).toMatch(
+      /newer than the backup.*node-2-server.*--accept lose-volumes/,
+    )
+
+    const commands = await restoreKeepingVolumes(expectFiles)
+    expect(commands.restores).toEqual([expect.stringContaining(`service:${name}`)])
+    await follow(commands, expectFiles)
+
+    await expect
+      .poll(async () => (await listRunningPods(lab, name)).filter(pod => pod.isReady), patiently)
+      .toHaveLength(3)
+    await untilServiceIsComplete(lab, name)
+    expectFiles()
+    await type('check volumes-known')
+  })
+})
