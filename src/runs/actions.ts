@@ -7,7 +7,6 @@ import type { ActionHandler, ClusterContext } from '../cluster/context/cluster-c
 import { recordNodeFacts } from '../cluster/discovery/node-records.ts'
 import type { ActionHandlerMap, StepResult } from '../engine/ports.ts'
 import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-limit.ts'
-import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete-gate.ts'
 import { type Action, getActionTraits } from '../plan/actions.ts'
 import * as code from './action-files.ts'
 
@@ -29,7 +28,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   ...handlers,
   // These share their code, or get a part of it from a module above their own.
   'take-backup': withRecordingOfWrittenBackup(handlers['take-backup']),
-  'put-app': addSdkPlanStateToStallErrors(retryOnDeploymentLimit(handlers['put-app'])),
+  'put-app': retryOnDeploymentLimit(handlers['put-app']),
   'put-group': retryOnDeploymentLimit(handlers['put-group']),
   'remove-group': retryOnDeploymentLimit(handlers['remove-group']),
   'remove-app': retryOnDeploymentLimit(handlers['remove-app']),

@@ -17,6 +17,7 @@ import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/ser
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { suggestForAbsentScheduler } from '../../cluster/gates/can-drain.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -41,6 +42,7 @@ export async function planFrameworkCleanup(
   volumeIds: readonly string[] = [],
 ): Promise<DcosPlan> {
   const discoveredFrameworks = await discoverFrameworks(ctx)
+  await assertNoTasksLeft(ctx, discoveredFrameworks, frameworkName)
   const framework = findRemovableFramework(discoveredFrameworks, frameworkName, volumeIds.length > 0)
   const isRole = discoveredFrameworks.reservations.some(({ owner, role }) => !owner && role === framework.key)
   await assertNotInMarathon(ctx, framework, isRole)
@@ -81,10 +83,22 @@ export async function planFrameworkCleanup(
   return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
+/** The tasks of a scheduler that was deleted run on until its failover timeout, which the SDK sets to two weeks. */
+async function assertNoTasksLeft(ctx: ClusterContext, { known }: DiscoveredFrameworks, name: string): Promise<void> {
+  const registrations = known.find(({ key }) => key === normalizeServiceName(name))?.registrations ?? []
+  const withTasks = registrations.find(({ tasks }) => tasks > 0)
+  if (withTasks && !registrations.some(({ isConnected }) => isConnected))
+    throw refusedError(
+      `Mesos still has ${formatCount(withTasks.tasks, 'task')} of ${withTasks.name}.`,
+      await suggestForAbsentScheduler(ctx, { ...withTasks, connected: false }),
+      suggest`after that, plan again:  dcosctl frameworks cleanup ${name} --plan`,
+    )
+}
+
 type RemovableFramework = Pick<FrameworkSummary, 'name' | 'key' | 'state' | 'znodes'>
 
 /**
- * Returns the named framework, if there is no sign that it is still alive.
+ * Returns the named framework, if there is no sign that its scheduler is still alive.
  * @throws DcosctlError REFUSED
  */
 export function findRemovableFramework(
@@ -106,8 +120,6 @@ export function findRemovableFramework(
         ? [suggest`to remove it:  dcos package uninstall PACKAGE --app-id=${getAppId(framework)}`]
         : []),
     )
-  if (framework.tasks > 0)
-    throw refusedError(`Mesos still has ${formatCount(framework.tasks, 'task')} of ${framework.name}.`, listSuggestion)
   if (framework.znodes && framework.znodes.held > 0)
     throw refusedError(
       `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,

@@ -23,7 +23,8 @@ import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
 import { formatPackageNameAndVersion, loadDesiredApp } from './load-definition.ts'
-import { labelAsNewerForMarathonLb } from './side-by-side.ts'
+import { addSdkPlanState } from './sdk-plans.ts'
+import { hasSdkPlans, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
 type PutApp = ActionOf<'put-app'>
 
@@ -83,9 +84,11 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
     if (action.rollBack) await stepContext.recordName?.(deploymentId)
   }
   if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
-  await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-    rollBackStalledDeploymentAndThrow(action.rollBack && deploymentId, ctx, error),
-  )
+  await waitForAppDeployments(ctx, action, stepContext).catch(async error => {
+    // A rollback ends the scheduler that knows the reason.
+    const explained = hasSdkPlans(wanted) ? await addSdkPlanState(ctx, action.id, error) : error
+    return rollBackStalledDeploymentAndThrow(action.rollBack && deploymentId, ctx, explained)
+  })
   return readState(action, ctx)
 }
 

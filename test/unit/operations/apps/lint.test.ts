@@ -13,6 +13,7 @@ import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
 import { toSarifReport } from '../../../../src/operations/apps/lint/report.ts'
 import type { LiveMarathonAndAgents } from '../../../../src/operations/apps/lint/rule.ts'
 import { validationAndRiskLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
+import { schedulerApp } from '../../../lab/services/cosmos-packages.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import fc from '../../../utils/fast-check.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
@@ -144,6 +145,14 @@ test.each(Object.entries(examples))(
     expect(findingsOf({ ...good, ...fine }, known).map(finding => finding.rule)).not.toContain(rule)
   },
 )
+
+test('only the scheduler of an SDK service may have a health check that never replaces it', () => {
+  const healthChecks = [{ protocol: 'MESOS_HTTP', path: '/v1/health', portIndex: 0, maxConsecutiveFailures: 0 }]
+  const rulesOf = (definition: object) => findingsOf(definition, cluster).map(({ rule }) => rule)
+
+  expect(rulesOf({ ...good, healthChecks })).toContain('useless-health-check')
+  expect(rulesOf({ id: '/kafka', ...schedulerApp('kafka', {}), mem: 1024 })).toEqual([])
+})
 
 /** Two agents in each of three racks. Only one has GPUs, only another one has much memory. */
 const racks = clusterOf(

@@ -47,7 +47,6 @@ describe('frameworks cleanup', () => {
 
   test.each<[why: string, now: Partial<FrameworkSummary>, message: string]>([
     ['it is connected', { state: 'registered', isConnected: true }, 'is connected to Mesos'],
-    ['it has tasks, though its scheduler is away', { state: 'inactive', tasks: 2 }, 'still has 2 tasks of /data/kafka'],
     ['a client holds its lock', { znodes: kafka.znodes && { ...kafka.znodes, held: 1 } }, 'probably still runs'],
   ])('is refused if %s', (_why, now, message) => {
     expect(() => findRemovableFramework(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)

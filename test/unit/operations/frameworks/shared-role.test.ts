@@ -69,8 +69,21 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       }
       return plan
     }
-    return { ctx, register, cleanUp, left: () => ['a1', 'a2'].flatMap(name => fake.agent(name).reserved ?? []) }
+    return { ctx, fake, register, cleanUp, left: () => ['a1', 'a2'].flatMap(name => fake.agent(name).reserved ?? []) }
   }
+
+  test('a cleanup is refused while a scheduler that is away has tasks, and leads on to the teardown', async () => {
+    const { ctx, fake } = await cluster({}, [])
+    fake.frameworks.push({ id: 'F-kafka', name: 'data/kafka', roles: ['data'], connected: false, tasks: 2 })
+
+    await expect(planFrameworkCleanup(ctx, '/data/kafka', 'removed')).rejects.toMatchObject({
+      message: expect.stringContaining('Mesos still has 2 tasks of data/kafka.'),
+      next: [
+        expect.stringMatching(/node exec m\d .*:5050\/teardown .*frameworkId=F-kafka/),
+        expect.stringContaining('frameworks cleanup'),
+      ],
+    })
+  })
 
   describe.each([
     ['since 0.57.3', true],

@@ -5,11 +5,14 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
+import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
 import { formatPackageList, listInstalledPackages } from '../../../../src/operations/frameworks/list-packages.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
 import { plansCompleteCheck } from '../../../../src/operations/frameworks/plans-complete-gate.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { listSteps } from '../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { schedulerApp } from '../../../lab/services/cosmos-packages.ts'
 import { type JsonObject, objectAt } from '../../../lab/services/json.ts'
 import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -279,6 +282,25 @@ describe('the deployment', () => {
 
     await expect(perform()).rejects.toThrow(/has not ended.*waits for kafka-0:\[broker\] \(PREPARED\)/)
     expect(cluster.marathon.changes).toEqual(['PUT /v2/apps/kafka?partialUpdate=false'])
+  })
+
+  test('of a scheduler that is no package also says why its settings were rejected', async () => {
+    const file = optionsFile(JSON.stringify({ id: '/own', ...schedulerApp('own', { POD_COUNT: '2' }) }))
+    await cluster.put('/own', schedulerApp('own', { POD_COUNT: '3' }))
+    const [action] = listSteps(await planAppsApply(cluster.ctx, [file], {}))
+      .map(step => step.action)
+      .filter(each => each.do === 'put-app')
+    cluster.marathon.state.cancel = async () => undefined
+    cluster.plans.deploy = { steps: ['COMPLETE'], errors: ["Field: 'PodSpec[name:node]'; Transition: '3' => '2'"] }
+
+    const performed = action && actionHandlers['put-app'].perform({ ...action, within: 0 }, cluster.ctx, contextOf())
+
+    await expect(performed).rejects.toThrow('the plan deploy has errors (PodSpec[name:node])')
+    expect(
+      await plansCompleteCheck({ ask: 'plans-complete', app: '/own' }, cluster.ctx, contextOf().signal),
+    ).toMatchObject({
+      remedy: expect.stringMatching(/dcosctl node exec a1 -- curl -sS 127.0.0.21:31\d+\/v1\/plans\/deploy/),
+    })
   })
 })
 

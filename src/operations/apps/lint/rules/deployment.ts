@@ -44,7 +44,7 @@ export const deploymentStopsAllInstancesRule: LintRule = {
     const { upgradeStrategy, instances: instancesField } = appOrPod
     const minHealthCapacityField = upgradeStrategy.at('minimumHealthCapacity')
     if (minHealthCapacityField.number !== 0 || instancesField.number === 0) return []
-    if (instancesField.number !== 1)
+    if (instancesField.isSet && instancesField.number !== 1)
       return singleLintProblem(
         minHealthCapacityField,
         'Every deployment stops all instances at once.',

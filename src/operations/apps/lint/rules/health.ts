@@ -30,20 +30,22 @@ export const uselessHealthCheckRule: LintRule = {
   id: 'useless-health-check',
   severity: 'warning',
   why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
-  find: lintEachContainer(({ healthChecks }) =>
-    healthChecks.flatMap((healthCheck): readonly LintProblem[] => {
-      const checkCmd = getCheckCommand(healthCheck)
-      if (alwaysTrue.test(checkCmd.text?.trim() ?? 'none'))
-        return singleLintProblem(checkCmd, 'This check always succeeds.', 'let it ask the app, for example with curl')
-      const maxFailuresField = healthCheck.at('maxConsecutiveFailures')
-      if (maxFailuresField.number !== 0) return []
-      return singleLintProblem(
-        maxFailuresField,
-        'Instances that fail this check are never replaced.',
-        'set maxConsecutiveFailures to 3',
-      )
-    }),
-  ),
+  find: ({ top, containers }) =>
+    containers
+      .flatMap(({ healthChecks }) => healthChecks)
+      .flatMap((healthCheck): readonly LintProblem[] => {
+        const checkCmd = getCheckCommand(healthCheck)
+        if (alwaysTrue.test(checkCmd.text?.trim() ?? 'none'))
+          return singleLintProblem(checkCmd, 'This check always succeeds.', 'let it ask the app, for example with curl')
+        const maxFailuresField = healthCheck.at('maxConsecutiveFailures')
+        // The check of an SDK scheduler reports on its service, which a restart of the scheduler would not help.
+        if (maxFailuresField.number !== 0 || top.at('labels', 'DCOS_COMMONS_API_VERSION').isSet) return []
+        return singleLintProblem(
+          maxFailuresField,
+          'Instances that fail this check are never replaced.',
+          'set maxConsecutiveFailures to 3',
+        )
+      }),
 }
 
 /** The minimum time between the end of the grace period and killing an instance. Our own choice. */
