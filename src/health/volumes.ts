@@ -25,6 +25,8 @@ export interface VolumeProblems {
   readonly volumeCount: number
   /** The agents whose volumes can't be seen. */
   readonly silentNodes: readonly string[]
+  /** Those of them that nobody has deactivated. */
+  readonly silentActiveNodes: readonly string[]
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
   /** True if a scheduler would destroy a volume. */
@@ -38,13 +40,17 @@ async function lookOnce(ctx: ClusterContext) {
     seen.volumes.length > 0 ? await readLiveSchedulerZnodes(ctx) : await walkSchedulerZnodes(ctx).catch(() => [])
   const { destroyed, orphaned, waiting } = compareVolumes(seen, znodes ?? [])
   const unknown = [...destroyed.filter(({ isReleased }) => !isReleased), ...orphaned]
-  return { volumeCount: seen.volumes.length, silentNodes: seen.silent.map(({ node }) => node), unknown, waiting }
+  const overview = {
+    volumeCount: seen.volumes.length,
+    silentNodes: seen.silent.map(({ node }) => node),
+    silentActiveNodes: seen.silent.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node)),
+  }
+  return { overview, unknown, waiting }
 }
 
 export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumeProblems> {
-  const { volumeCount, silentNodes, ...first } = await lookOnce(ctx)
-  if (first.unknown.length + first.waiting.length === 0)
-    return { volumeCount, silentNodes, causes: [], waitingServices: [] }
+  const { overview, ...first } = await lookOnce(ctx)
+  if (first.unknown.length + first.waiting.length === 0) return { ...overview, causes: [], waitingServices: [] }
   // A volume that was just being created or destroyed looks different the second time.
   if (first.unknown.some(({ root, isDeactivated }) => root && !isDeactivated))
     await pause(getGateTimeouts(ctx.file).cluster.every * 1000)
@@ -67,12 +73,11 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
     ),
     waiting.length > 0 && {
       says: `Instances of ${listServices(waiting)} wait for a persistent volume that no agent has.`,
-      next: lost.slice(0, 3).map(instance => suggestEmptyStart(instance, ctx)),
+      next: uniqueSuggestions(lost.map(instance => suggestEmptyStart(instance, ctx))).slice(0, 3),
     },
   )
   return {
-    volumeCount,
-    silentNodes,
+    ...overview,
     causes,
     waitingServices: waiting.map(({ service }) => service),
     hasUnknown: unknown.some(({ root }) => root),
@@ -150,7 +155,8 @@ function describeUnknown(
 
 function suggestEmptyStart({ service, task, kind, root }: WaitingInstance, ctx: ClusterContext): Suggestion {
   const label = `if the data is lost, start ${service} with an empty volume`
-  if (kind === 'sdk') return `${label}: replace the pod of its task ${task}, with \`pod replace\` of its own CLI`
+  // The SDK names a task TYPE-INDEX-NAME, and all tasks of a pod have its volume.
+  if (kind === 'sdk') return `${label}: run \`pod replace ${/^.+?-\d+(?=-)/.exec(task)?.[0] ?? task}\` of its own CLI`
   const instance = task.replace(/(?<=-[0-9a-f]{12})\..*/, '')
   const path = `${kind === 'app' ? `/v2/apps${service}/tasks/${task}` : `/v2/pods${service}::instances/${instance}`}?wipe=true`
   return root === '/marathon'

@@ -16,7 +16,7 @@ export const maxSampledAgents = 50
  */
 export async function sampleAgents(ctx: ClusterContext) {
   const allAgents = await discoverAgents(ctx).catch(() => undefined)
-  if (!allAgents) return { agents: [], drained: [], sampleNote: 'agents not checked' }
+  if (!allAgents) return { agents: [], drained: [], sampleNote: 'agents not checked', areAgentsUnlisted: true }
   const drained = allAgents.filter(isAgentDeactivated).slice(0, maxSampledAgents)
   const undrainedAgents = allAgents.filter(agent => !isAgentDeactivated(agent))
   if (undrainedAgents.length <= maxSampledAgents) return { agents: undrainedAgents, drained }

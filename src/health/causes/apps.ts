@@ -2,6 +2,7 @@
 
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
+import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { shrinkLimit } from '../../store/loss.ts'
 import { describeSuspectBackups, lossIds } from '../losses.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
@@ -95,6 +96,17 @@ const appsUnhealthyRule: DiagnosisRule = {
   },
 }
 
+const servicesUnhealthyRule: DiagnosisRule = {
+  id: 'services-unhealthy',
+  find({ apps, volumes }) {
+    const { services } = getQueryValueIfAnswered(apps) ?? {}
+    const waiting = volumes?.waitingServices.map(normalizeServiceName) ?? []
+    return ((services && getQueryValueIfAnswered(services)) ?? [])
+      .filter(({ name, state }) => state === 'unhealthy' && !waiting.includes(normalizeServiceName(name)))
+      .map(({ name, says, next }) => ({ says: `The service ${name} is unhealthy: ${says}.`, next }))
+  },
+}
+
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
@@ -173,5 +185,6 @@ export const appCauseRules: readonly DiagnosisRule[] = [
   tasksFailingRule,
   deploymentStuckRule,
   appsUnhealthyRule,
+  servicesUnhealthyRule,
   appsLostEarlierRule,
 ]

@@ -3,7 +3,7 @@
 import type { Problem } from '../../base/findings.ts'
 import { compareWorstFirst, type NodeCheckProblem, type Severity } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import type { Suggestion } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { HealthFinding } from './health-check.ts'
@@ -87,6 +87,37 @@ export function evaluateRespondingNodes<T>(
   }
   const messageIfHealthy = firstFailedAnswer ? `${saw}; no answer from ${formatNodes(failedAnswers)}` : saw
   return combineNodeAnswers(successfulAnswers, { saw: messageIfHealthy, wanted, remedy }, findProblem)
+}
+
+/** What a check has not seen of the agents. */
+export interface AgentGaps {
+  /** Describes the agents that are left out. */
+  readonly sampleNote?: string | undefined
+  /** True if no master has named the agents. */
+  readonly areAgentsUnlisted?: boolean | undefined
+  /** Those that should answer, and did not. */
+  readonly silentAgents?: readonly NodeName[]
+}
+
+/**
+ * Makes a healthy finding unknown if an agent could not be asked. That is at most a warning, and has the same words in
+ * every check: `hosts-answer` and `agents-registered` are the errors, and a page shows equal findings once.
+ */
+export function withAgentGaps(
+  finding: HealthFinding,
+  { sampleNote, areAgentsUnlisted, silentAgents = [] }: AgentGaps,
+  ownSeverity: Severity,
+): HealthFinding {
+  if (!finding.well || (!areAgentsUnlisted && silentAgents.length === 0))
+    return sampleNote === undefined ? finding : { ...finding, saw: `${finding.saw}; ${sampleNote}` }
+  return {
+    well: false,
+    unknown: true,
+    severity: ownSeverity === 'error' ? 'warning' : ownSeverity,
+    saw: areAgentsUnlisted ? 'no master names the agents' : `no answer from ${formatShortList(silentAgents)}`,
+    wanted: 'an answer from every active agent',
+    remedy: suggest`see why:  dcosctl status`,
+  }
 }
 
 export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>

@@ -45,7 +45,7 @@ export function formatCheckTable(checkResults: readonly HealthCheckResult[], use
 }
 
 function formatState({ severity, unknown }: HealthCheckResult, useColours: boolean): string {
-  if (severity !== 'error') return severity
+  if (severity !== 'error') return unknown ? 'unknown' : severity
   return colourize.red(unknown ? 'UNKNOWN' : 'FAILED', useColours)
 }
 

@@ -77,6 +77,8 @@ export function createHealthCheckDataSource(
     const { agents: sampled, drained: _, ...skippedInfo } = await sampleAgents(ctx)
     return { active: sampled.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...skippedInfo }
   })
+  const listSilentAgents = (answers: readonly PerNodeResult<unknown>[]) =>
+    answers.flatMap(answer => ('trouble' in answer && !masters.includes(answer.node) ? answer.node : []))
   const surveyCtx = withSurvey(ctx)
   const querySrvr = buildMasterQuery(master => fetchZookeeperState(surveyCtx, master))
   /** Asks only the servers that serve, so that no check waits for a session. */
@@ -126,7 +128,7 @@ export function createHealthCheckDataSource(
     inspectNodes: memoize(async () => {
       const { active: sampled, ...skippedInfo } = await getAgentSample()
       const hostAnswers = await Promise.all([getMasterFacts(), queryEach(sampled, agent => fetchHostFacts(ctx, agent))])
-      return { hosts: hostAnswers.flat(), ...skippedInfo }
+      return { hosts: hostAnswers.flat(), silentAgents: listSilentAgents(hostAnswers.flat()), ...skippedInfo }
     }),
     /**
      * Returns, for each master and sampled agent, the reason why dcosctl could not run a step there as a systemd unit,
@@ -134,20 +136,20 @@ export function createHealthCheckDataSource(
      */
     async findStepProblems() {
       const { active: activeAgents, ...skippedInfo } = await getAgentSample()
-      return {
-        problems: await queryEach([...masters, ...activeAgents], node => findWhyNodeCannotRunSteps(ctx, node)),
-        ...skippedInfo,
-      }
+      const problems = await queryEach([...masters, ...activeAgents], node => findWhyNodeCannotRunSteps(ctx, node))
+      return { problems, silentAgents: listSilentAgents(problems), ...skippedInfo }
     },
     /** What the masters and the sampled agents would find at their next boot. */
     async inspectBoots() {
       const [samplerEntry] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample: getAgentSample }])
       const { active, ...skippedInfo } = (await samplerEntry?.sample()) ?? { active: [], sampleNote: undefined }
-      return { hosts: await queryEach([...masters, ...active], node => fetchNextBoot(ctx, node)), ...skippedInfo }
+      const hosts = await queryEach([...masters, ...active], node => fetchNextBoot(ctx, node))
+      return { hosts, silentAgents: listSilentAgents(hosts), ...skippedInfo }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
     getCertExpiries: buildMasterQuery(master => readAdminRouterCertExpiry(ctx, master)),
     fetchApps: memoize(async () => fetchAppStatuses(await getMarathonClient())),
+    fetchSdkServices: async () => (await import('../sdk-services.ts')).fetchSdkServiceStates(ctx),
     getDeployments: memoize(async () => fetchDeployments(await getMarathonClient())),
     fetchQueue: memoize(async () => fetchLaunchQueue(await getMarathonClient())),
     /** The newest backup, preferably an intact one. */

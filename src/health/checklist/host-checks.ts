@@ -4,8 +4,14 @@ import type { NodeCheckProblem } from '../../base/findings.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import { survivesRebootWanted } from '../../cluster/discovery/boot.ts'
-import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from './combine-answers.ts'
-import type { HealthCheck, HealthFinding } from './health-check.ts'
+import {
+  type AgentGaps,
+  combineNodeAnswers,
+  evaluateRespondingNodes,
+  getSuccessfulAnswerValues,
+  withAgentGaps,
+} from './combine-answers.ts'
+import type { HealthCheck } from './health-check.ts'
 import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.ts'
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
@@ -18,7 +24,7 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
 
 type HostsQuery = (
   dataSource: HealthCheckDataSource,
-) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly sampleNote?: string }>
+) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[] } & AgentGaps>
 
 const defineHostCheck =
   (fetchHostFactAnswers: HostsQuery) =>
@@ -26,12 +32,12 @@ const defineHostCheck =
     ...checkFields,
     remedy,
     async ask(dataSource, threshold) {
-      const { hosts, sampleNote } = await fetchHostFactAnswers(dataSource)
+      const { hosts, ...agentGaps } = await fetchHostFactAnswers(dataSource)
       const wording = { saw: okText, wanted, remedy }
       const overallFinding = evaluateRespondingNodes(hosts, wording, runLoginCheckSuggestion, oneHostFacts =>
         findProblem(oneHostFacts, threshold, dataSource.now),
       )
-      return appendSkippedNote(overallFinding, sampleNote)
+      return withAgentGaps(overallFinding, agentGaps, checkFields.severity)
     },
   })
 
@@ -39,9 +45,6 @@ export const defineMasterHostCheck = defineHostCheck(async ({ inspectMasters }) 
 
 /** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
 export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ inspectNodes }) => inspectNodes())
-
-const appendSkippedNote = (finding: HealthFinding, skippedAgentsNote: string | undefined): HealthFinding =>
-  skippedAgentsNote === undefined ? finding : { ...finding, saw: `${finding.saw}; ${skippedAgentsNote}` }
 
 export const runLoginCheckSuggestion = suggest`see why:  dcosctl check hosts-answer`
 
@@ -53,7 +56,7 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   why: "dcosctl can't check a node that it can't log in to. Backups and upgrades need the same login and sudo.",
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   async ask({ inspectNodes }) {
-    const { hosts: hostAnswers, sampleNote } = await inspectNodes()
+    const { hosts: hostAnswers, ...agentGaps } = await inspectNodes()
     const sshLoginSuggestion = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
     const wording = {
       saw: `${hostAnswers.length} of ${hostAnswers.length} can be reached`,
@@ -61,7 +64,7 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
       remedy: sshLoginSuggestion,
     }
     const overallFinding = combineNodeAnswers(hostAnswers, wording, () => undefined)
-    return appendSkippedNote(overallFinding, sampleNote)
+    return withAgentGaps(overallFinding, agentGaps, 'error')
   },
 }
 
@@ -73,14 +76,14 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
   why: 'Upgrades, restarts and reinstallations run as transient systemd units. This check tries the part of that which only reads.',
   source: 'https://www.freedesktop.org/software/systemd/man/latest/systemd-run.html',
   async ask({ findStepProblems }) {
-    const { problems: nodeAnswers, sampleNote } = await findStepProblems()
+    const { problems: nodeAnswers, ...agentGaps } = await findStepProblems()
     const wording = {
       saw: 'systemd answers, and all programs are there',
       wanted: 'no error',
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
     const overallFinding = evaluateRespondingNodes(nodeAnswers, wording, runLoginCheckSuggestion, problem => problem)
-    return appendSkippedNote(overallFinding, sampleNote)
+    return withAgentGaps(overallFinding, agentGaps, 'error')
   },
 }
 
@@ -92,7 +95,7 @@ export const survivesRebootHealthCheck: HealthCheck = {
   why: 'A service that was started by hand, or a disk that was mounted by hand, works until the next boot.',
   source: 'https://www.freedesktop.org/software/systemd/man/latest/bootup.html',
   async ask({ inspectBoots }) {
-    const { hosts: bootAnswers, sampleNote } = await inspectBoots()
+    const { hosts: bootAnswers, ...agentGaps } = await inspectBoots()
     const { suggestion: remedy = 'see what starts it, in cloud-init, rc.local or cron' } =
       getSuccessfulAnswerValues(bootAnswers).find(({ problem }) => problem) ?? {}
     const wording = { wanted: survivesRebootWanted, saw: survivesRebootWanted, remedy }
@@ -102,6 +105,6 @@ export const survivesRebootHealthCheck: HealthCheck = {
       suggest`see why:  dcosctl status`,
       ({ problem, warning }) => problem ?? (warning && { message: warning, severity: 'note' }),
     )
-    return appendSkippedNote(overallFinding, sampleNote)
+    return withAgentGaps(overallFinding, agentGaps, 'warning')
   },
 }

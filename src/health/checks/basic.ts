@@ -6,6 +6,7 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
 import { compareNodeVersions } from '../../cluster/gates/installed-version.ts'
+import { withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
 
@@ -26,19 +27,20 @@ const defineBasicCheck = ({ gate: buildGate, ...checkFields }: GateBackedCheck):
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
 async function checkOneVersion({ ctx, masters: masterNames }: HealthCheckDataSource): Promise<HealthFinding> {
-  const { agents: sampledAgents, drained, sampleNote } = await sampleAgents(ctx)
+  const { agents: sampledAgents, drained, sampleNote, areAgentsUnlisted } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
   const liveDrainedAgentNames = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
   const nodesToCompare = [...masterNames, ...sampledAgents.map(({ name }) => name), ...liveDrainedAgentNames.flat()]
   const { verdict, versionCount } = await compareNodeVersions({ nodes: nodesToCompare }, ctx)
-  return {
+  const finding: HealthFinding = {
     ...verdict,
-    ...(sampleNote !== undefined && { saw: `${verdict.saw}; ${sampleNote}` }),
     ...(versionCount === 2 && { severity: 'note' }),
     ...(versionCount > 2 && { severity: 'warning' }),
   }
+  const saw = [verdict.saw, sampleNote ?? []].flat().join('; ')
+  return { ...withAgentGaps(finding, { areAgentsUnlisted }, 'error'), saw }
 }
 
 export const basicHealthChecks: readonly HealthCheck[] = [

@@ -8,7 +8,7 @@ import { listElectedServices } from '../../cluster/discovery/election-survey.ts'
 import { findFailingEtcd } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
-import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
@@ -21,13 +21,15 @@ const mastersCanLeadHealthCheck: HealthCheck = {
   why: 'A master keeps its connections and files open, so a new firewall rule or a folder that it may not write shows only at the next election. The cluster then has no leader.',
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ ctx, masters, getElection }) {
-    const { next, warning, ...electionVerdict } = await judgeElection(ctx, await getElection(), {
+    const survey = await getElection()
+    const { next, warning, ...electionVerdict } = await judgeElection(ctx, survey, {
       masters,
       services: listElectedServices(ctx),
     })
     if (warning)
       return { ...electionVerdict, well: false, severity: 'warning', saw: warning, remedy: renewCertificates }
-    return { ...electionVerdict, ...(next && { next }) }
+    const silentAgents = survey.agents.filter(agent => survey.errors.has(agent))
+    return withAgentGaps({ ...electionVerdict, ...(next && { next }) }, { silentAgents }, 'error')
   },
 }
 

@@ -13,7 +13,7 @@ import {
 } from '../../cluster/dcos/host-problems.ts'
 import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
+import { getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../checklist/host-checks.ts'
 import { withDeadIamMembers } from './dead-iam-members.ts'
@@ -154,7 +154,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'Different versions usually mean that something updates Docker automatically. If its package is held, an update of the host leaves Docker as it is.',
     source: requirementsUrl,
     async ask({ inspectNodes }) {
-      const { hosts, sampleNote } = await inspectNodes()
+      const { hosts, sampleNote, ...agentGaps } = await inspectNodes()
       const wanted = 'the same version on all nodes, its package held'
       const byDocker = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const counts = byDocker.map(([version, hosts]) => `${version} on ${formatCount(hosts.length, 'node')}`).toSorted()
@@ -164,7 +164,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       if (byDocker.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (byDocker.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }
-      if (unpinnedNodes.length === 0) return { well: true, saw, wanted }
+      if (unpinnedNodes.length === 0) return withAgentGaps({ well: true, saw, wanted }, agentGaps, 'note')
       return { well: false, saw, wanted, remedy: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce' }
     },
   },

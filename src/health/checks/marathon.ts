@@ -1,12 +1,14 @@
-// Health checks for Marathon's apps, deployments and launch queue.
+// Health checks for Marathon's apps, deployments and launch queue, and for the SDK services that it starts.
 
 import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
+import { formatSdkServices } from '../status/format-status.ts'
+import { listSdkSchedulerIds } from '../status/parts.ts'
 import { stuckDeploymentLimit } from '../status/stuck-deployments.ts'
 
 const apiDocsUrl = 'https://mesosphere.github.io/marathon/docs/rest-api.html'
@@ -30,6 +32,31 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const wanted = 'all instances running, none unhealthy'
       if (appProblems.length === 0) return { well: true, saw: `${allApps.length} apps and pods, all healthy`, wanted }
       return { well: false, saw: formatShortList(appProblems), wanted, remedy: 'see why in the logs of its tasks' }
+    },
+  },
+  {
+    id: 'services-healthy',
+    title: 'SDK services: every pod runs and is ready',
+    category: 'apps',
+    severity: 'warning',
+    why: 'The app of a service such as Kafka stays healthy while pods are missing. A deployment of new settings may take the limit of deployments-end for each of its steps.',
+    source: 'https://github.com/mesosphere/dcos-commons (HealthResource)',
+    async ask({ fetchApps, fetchSdkServices }) {
+      const wanted = 'every pod ready, unless it is being deployed'
+      if (listSdkSchedulerIds(await fetchApps()).length === 0) return { well: true, saw: 'there is none', wanted }
+      const services = await fetchSdkServices()
+      const problems = services.filter(({ state }) => state === 'unhealthy' || state === 'unknown')
+      if (problems.length === 0) return { well: true, saw: formatSdkServices({ value: services }), wanted }
+      return {
+        well: false,
+        ...(problems.every(({ state }) => state === 'unknown') && { unknown: true }),
+        saw: formatShortList(
+          problems.map(({ name, says }) => `${name}: ${says}`),
+          '; ',
+        ),
+        wanted,
+        next: uniqueSuggestions(problems.flatMap(({ next }) => next)).slice(0, 3),
+      }
     },
   },
   {

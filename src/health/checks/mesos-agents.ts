@@ -4,7 +4,7 @@ import { notMeasuredWarning } from '../../base/findings.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
-import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../checklist/combine-answers.ts'
+import { evaluateRespondingNodes, findMesosLeaderMetrics, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
@@ -160,7 +160,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     source: 'https://mesos.apache.org/documentation/latest/attributes-resources/ (our own limit)',
     limit: { usual: 1000, unit: 'MB' },
     async ask({ fetchSummary, inspectNodes, ctx }, minSpareMb) {
-      const [{ agents }, { hosts: hostAnswers, sampleNote }] = await Promise.all([fetchSummary(), inspectNodes()])
+      const [{ agents }, { hosts: hostAnswers, ...agentGaps }] = await Promise.all([fetchSummary(), inspectNodes()])
       const offeredMemMbByHost = new Map(agents.map(({ hostname, total }) => [hostname, total.mem]))
       const agentMemoryAnswers = hostAnswers.flatMap(answer => {
         const mem = offeredMemMbByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
@@ -170,12 +170,13 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const wanted = `at least ${minSpareMb} MB that Mesos does not offer`
       if (agentMemoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const suggestion = 'offer less memory in MESOS_RESOURCES of that agent'
-      const wording = { saw: ['enough on all of them', sampleNote ?? []].flat().join('; '), wanted, remedy: suggestion }
-      return evaluateRespondingNodes(agentMemoryAnswers, wording, runLoginCheckSuggestion, ({ mem, kib }) => {
+      const wording = { saw: 'enough on all of them', wanted, remedy: suggestion }
+      const finding = evaluateRespondingNodes(agentMemoryAnswers, wording, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const unofferedMemoryMb = Math.round(kib / 1024 - mem)
         return unofferedMemoryMb < minSpareMb ? `${unofferedMemoryMb} MB left` : undefined
       })
+      return withAgentGaps(finding, agentGaps, 'warning')
     },
   },
   {

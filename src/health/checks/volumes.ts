@@ -2,6 +2,7 @@
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { uniqueSuggestions } from '../../base/text/suggestion.ts'
+import { withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
 
@@ -14,10 +15,11 @@ export const volumesKnownHealthCheck: HealthCheck = {
   why: 'Marathon and SDK services destroy a persistent volume that they do not know, as after a restore. An instance whose volume is gone never starts.',
   source: 'https://mesosphere.github.io/marathon/docs/persistent-volumes.html',
   async ask({ ctx }) {
-    const { volumeCount, silentNodes, causes } = await findVolumeProblems(ctx)
+    const { volumeCount, silentNodes, silentActiveNodes: silentAgents, causes } = await findVolumeProblems(ctx)
     const wanted = 'a scheduler for each volume, and a volume for each instance that has had one'
     const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
-    if (causes.length === 0) return { well: true, saw: formatCount(volumeCount, 'persistent volume') + unseen, wanted }
+    const count = formatCount(volumeCount, 'persistent volume') + unseen
+    if (causes.length === 0) return withAgentGaps({ well: true, saw: count, wanted }, { silentAgents }, 'warning')
     const saw = causes.map(({ says }) => says).join(' ')
     return { well: false, saw, wanted, next: uniqueSuggestions(causes.flatMap(({ next }) => next)) }
   },

@@ -88,6 +88,17 @@ export interface AppsSummary {
   /** The number of tasks that Marathon believes to be running. */
   readonly runningTasks?: number
   readonly stuck?: readonly StuckDeployment[]
+  /** The ids of the apps that run the scheduler of an SDK service, if there are any. */
+  readonly schedulers?: readonly string[]
+  /** Their services. */
+  readonly services?: QueryResult<readonly SdkServiceState[]>
+}
+
+export interface SdkServiceState {
+  readonly name: string
+  readonly state: 'healthy' | 'deploying' | 'unhealthy' | 'unknown'
+  readonly says: string
+  readonly next: readonly Suggestion[]
 }
 
 /** The number of health checks, and the details of those that failed or got no answer. */

@@ -58,6 +58,7 @@ export async function getClusterStatus(
   const collectedFacts = await awaitFields({
     ...commonFactPromises,
     frameworksSummary: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
+    services: appsPromise.then(apps => querySdkServices(ctx, query, apps)),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     leftovers: queryLeftovers(ctx, query, commonFactPromises.lock),
     lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, identity.id)).then(getQueryValueIfAnswered),
@@ -72,12 +73,16 @@ export async function getClusterStatus(
     ),
   })
   const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = collectedFacts
+  const { services } = collectedFacts
   const queryResults = {
     cluster: identity,
     masters: await pendingMasterRows,
     lostLogs,
     agents: await agentsPromise,
-    apps: frameworksSummary?.apps ?? (await appsPromise),
+    apps: mapQueryResult(frameworksSummary?.apps ?? (await appsPromise), apps => ({
+      ...apps,
+      ...(services && { services }),
+    })),
     backup,
     stores,
     nightly,
@@ -100,6 +105,11 @@ export async function getClusterStatus(
     now,
   })
   return { ...queryResults, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
+}
+
+function querySdkServices(ctx: ClusterContext, queryFact: Query, apps: QueryResult<AppsSummary>) {
+  const fetchStates = async () => (await import('../sdk-services.ts')).fetchSdkServiceStates(ctx)
+  return getQueryValueIfAnswered(apps)?.schedulers && queryFact('services', fetchStates, shortMaxAgeMs)
 }
 
 /** Finds what runs have left on masters and agents. */

@@ -15,6 +15,7 @@ import {
   type HealthChecksSummary,
   type MasterStatusRow,
   type QueryResult,
+  type SdkServiceState,
   unexplainedCauseId,
 } from './cluster-status.ts'
 
@@ -84,12 +85,31 @@ const percent = (fraction: number): string => `${Math.round(fraction * 100)}%`
 const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
   `In use: ${percent(cpus)} of the CPUs, ${percent(memory)} of the memory, ${percent(disk)} of the disks`
 
-export function formatAppsSummary({ all: appCount, pods, unhealthy, deploying }: AppsSummary): StatusParagraphs {
+export function formatAppsSummary({
+  all: appCount,
+  pods,
+  unhealthy,
+  deploying,
+  services,
+}: AppsSummary): StatusParagraphs {
   const both = pods > 0 ? `${appCount} and ${formatCount(pods, 'pod')}` : appCount
   const appsText = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
   const { deployments: deploymentCount, apps: deployingAppIds } = deploying
-  if (deploymentCount === 0) return [appsText]
-  return [`${appsText}; ${formatCount(deploymentCount, 'deployment')} in progress: ${formatShortList(deployingAppIds)}`]
+  const servicesText = services ? [`SDK services: ${formatSdkServices(services)}`] : []
+  if (deploymentCount === 0) return [appsText, ...servicesText]
+  return [
+    `${appsText}; ${formatCount(deploymentCount, 'deployment')} in progress: ${formatShortList(deployingAppIds)}`,
+    ...servicesText,
+  ]
+}
+
+export function formatSdkServices(services: QueryResult<readonly SdkServiceState[]>): string {
+  if ('trouble' in services) return `? ${services.trouble}`
+  const lists = (['unhealthy', 'unknown', 'deploying'] as const).flatMap(wanted => {
+    const names = services.value.flatMap(({ name, state }) => (state === wanted ? name : []))
+    return names.length > 0 ? `${wanted}: ${formatShortList(names)}` : []
+  })
+  return `${services.value.length}, ${lists.join('; ') || 'all healthy'}`
 }
 
 export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {

@@ -55,6 +55,10 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   }
 }
 
+/** Without one, nobody needs the list of all tasks, which is large. */
+export const listSdkSchedulerIds = (apps: Awaited<ReturnType<typeof fetchAppStatuses>>): readonly string[] =>
+  apps.flatMap(({ id, labels }) => (labels?.DCOS_COMMONS_API_VERSION === 'v1' ? id : []))
+
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
   const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), masterName => {
     const marathonClient = createNodeServiceHttpClient(ctx, masterName, 'marathon')
@@ -62,7 +66,9 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
   })
   const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const podCount = appStatuses.filter(({ isPod }) => isPod).length
+  const schedulers = listSdkSchedulerIds(appStatuses)
   return {
+    ...(schedulers.length > 0 && { schedulers }),
     all: appStatuses.length - podCount,
     pods: podCount,
     unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),

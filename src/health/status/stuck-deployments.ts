@@ -10,6 +10,9 @@ import { findLastBackupBefore } from '../../cluster/discovery/newest-backup.ts'
 /** The id of the health check for stuck deployments, and its default limit in minutes, which is our own choice. */
 export const stuckDeploymentLimit = { id: 'deployments-end', usual: 15 }
 
+export const getStuckAfterMs = ({ file }: ClusterContext): number =>
+  (file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
+
 export interface StuckDeployment {
   readonly id: string
   readonly since: string
@@ -23,7 +26,7 @@ export async function findStuckDeployments(
   ctx: ClusterContext,
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
-  const stuckAfterMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
+  const stuckAfterMs = getStuckAfterMs(ctx)
   const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > stuckAfterMs)
   const [oldestStartIsoTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
   if (oldestStartIsoTime === undefined) return []

@@ -272,6 +272,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
       ...apps({ unhealthy: ['/db'] }),
       volumes: {
         silentNodes: [],
+        silentActiveNodes: [],
         volumeCount: 0,
         waitingServices: ['/db'],
         causes: [{ says: '/db waits.', next: ['start it empty'] }],
@@ -289,6 +290,17 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   // No backup is suggested, which would lack them.
   'apps-lost': [{ ...apps({ all: 1 }), now: monday }, '1 of the 2 apps', `dcosctl restore ${backup} --only marathon`],
   'apps-unhealthy': [apps({ unhealthy: ['/web'] }), '/web', `dcosctl backup diff ${backup}`],
+  'services-unhealthy': [
+    apps({
+      services: {
+        value: [
+          { name: 'kafka', state: 'unhealthy', says: 'a pod is down', next: [suggest`see:  dcosctl frameworks list`] },
+        ],
+      },
+    }),
+    'The service kafka is unhealthy: a pod is down.',
+    'dcosctl frameworks list',
+  ],
   'deployment-stuck': [
     apps({
       stuck: [

@@ -70,6 +70,10 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   },
   'images-fixed': { apps: [app({ images: ['registry.example/web'] })] },
   'versions-replaced': { apps: [app({ id: '/web-next', labels: { DCOSCTL_REPLACES: '2026-12-01' } })] },
+  'services-healthy': {
+    apps: [app({ labels: { DCOS_COMMONS_API_VERSION: 'v1' } })],
+    sdkServices: [{ name: 'kafka', state: 'unhealthy', says: '2 of its 3 pods serve', next: ['see why in its logs'] }],
+  },
   'apps-placed': { queued: [{ appId: '/large', since: ago(11), waits: 'for-offers' }] },
   'apps-stay-up': { queued: [{ appId: '/loop', since: ago(1), waits: 'after-failures' }] },
   'backup-fresh': { backup: undefined },

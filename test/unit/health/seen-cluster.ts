@@ -16,6 +16,7 @@ export interface Seen extends Pick<HealthCheckDataSource, 'masters' | 'past'> {
   readonly apps: AnswerOf<'fetchApps'>
   readonly deployments: AnswerOf<'getDeployments'>
   readonly queued: AnswerOf<'fetchQueue'>
+  readonly sdkServices: AnswerOf<'fetchSdkServices'>
   readonly rolesInUse: AnswerOf<'fetchRoles'>
   readonly mastersOpenWithoutLogin: AnswerOf<'findOpenMasters'>
   readonly storeSafety: AnswerOf<'assessStore'>
@@ -175,6 +176,7 @@ export const healthy: Seen = {
   apps: [app()],
   deployments: [],
   queued: [{ appId: '/new', since: ago(1), waits: 'for-offers' }],
+  sdkServices: [],
   backup: manifestOf(),
   damagedBackups: [],
   storeSafety: { saw: 's3://backups keeps versions of what is deleted' },
@@ -219,9 +221,13 @@ export function observed(seen: Seen): HealthCheckDataSource {
     fetchRoles: async () => seen.rolesInUse,
     inspectMasters: async () => hostsOf(masters),
     getElection: () => Promise.reject(new Error('elections have tests of their own')),
-    inspectNodes: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
-    findStepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
+    inspectNodes: async () => ({
+      silentAgents: [],
+      hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]),
+    }),
+    findStepProblems: async () => ({ silentAgents: [], problems: ofEach(seen.stepProblem) }),
     inspectBoots: async () => ({
+      silentAgents: [],
       hosts: ofEach({ problem: seen.bootProblem, suggestion: 'enable it', warning: undefined }),
       sampleNote: undefined,
     }),
@@ -229,6 +235,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
     fetchApps: async () => seen.apps,
     getDeployments: async () => seen.deployments,
     fetchQueue: async () => seen.queued,
+    fetchSdkServices: async () => seen.sdkServices,
     getNewestBackup: async () => backup && assessed(backup),
     getNormalSizes: () => Promise.reject(new Error('losses have tests of their own')),
     getVerifiedBackups: () => Promise.reject(new Error('so has backup-opened')),

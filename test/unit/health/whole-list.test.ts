@@ -98,3 +98,43 @@ test('a master that is down is a finding of few checks, not of all', async () =>
     ]
   `)
 })
+
+test('no check that asks agents is healthy while an active one does not answer', async () => {
+  const fake = fakeContext({ store: createDirectoryStore(scratch()) })
+  fake.node('a2').reachable = false
+
+  const results = await runHealthChecks(fake.ctx, checklist)
+
+  expect(results.filter(({ healthy, saw }) => healthy && saw.includes('no answer from'))).toEqual([])
+  expect(results.flatMap(({ id, unknown, severity }) => (unknown ? `${severity} ${id}` : []))).toMatchInlineSnapshot(`
+    [
+      "error one-version",
+      "warning masters-can-lead",
+      "error hosts-answer",
+      "warning steps-run",
+      "warning clock-in-sync",
+      "warning disk-space",
+      "warning out-of-memory",
+      "warning kernel-healthy",
+      "warning package-swap",
+      "warning requirements",
+      "warning ipv6",
+      "note distribution",
+      "warning no-automatic-updates",
+      "warning no-unwanted-services",
+      "warning docker-answers",
+      "note one-docker",
+      "warning survives-reboot",
+      "warning agent-headroom",
+    ]
+  `)
+})
+
+test('a check of hosts is unknown while no master names the agents', async () => {
+  const fake = fakeContext()
+  for (const master of fake.masters) fake.node(master).mesos = 'standby'
+
+  const results = await runHealthChecks(fake.ctx, selectHealthChecks('hosts-answer', false))
+
+  expect(results).toMatchObject([{ healthy: false, unknown: true, saw: 'no master names the agents' }])
+})

@@ -31,9 +31,13 @@ describe('asking', () => {
       'one-mesos-leader',
       'agents-registered',
       'marathon-connected',
+      'one-version',
       'volumes-known',
     ])
-    expect(checks.find(({ id }) => id === 'one-version')?.saw).toBe('2.1.1 on 3 of 3 nodes; agents not checked')
+    expect(checks.find(({ id }) => id === 'one-version')).toMatchObject({
+      unknown: true,
+      saw: '2.1.1 on 3 of 3 nodes; agents not checked',
+    })
   })
 
   test('a check that got no answer is unknown, one that saw something wrong has failed', async () => {

@@ -23,7 +23,16 @@ import { firstList, noteTexts, reportTexts } from '../../../../utils/plan-notes.
 import { scratch } from '../../../../utils/scratch.ts'
 import { verdictOf } from '../../../cluster/gates/verdict.ts'
 import { contextOf } from '../restore-backup.ts'
-import { defined, giveRecordedVolumes, holderOf, readZnodes, recordedTree, type Tree, without } from './recorded.ts'
+import {
+  defined,
+  giveRecordedVolumes,
+  holderOf,
+  readZnodes,
+  recordedTree,
+  sdkTree,
+  type Tree,
+  without,
+} from './recorded.ts'
 
 vi.mock('../../../../../src/cluster/discovery/volumes.ts', { spy: true })
 
@@ -256,17 +265,36 @@ describe('a kept volume', () => {
     expect(advice).toContain(`dcosctl node activate ${holder.name}\n`)
   })
 
-  test('on an agent that does not answer is named', async () => {
-    const { fake } = cluster()
-    fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z' })
-    fake.unreachableAgents = 1
+  test.each([false, true])(
+    'on an agent that does not answer is unknown, unless that is deactivated: %s',
+    async deactivated => {
+      const { fake } = cluster()
+      fake.lost.push({ id: 'old-S7', since: '2026-11-01T00:00:00.000Z', deactivated })
+      fake.unreachableAgents = 1
 
-    const { saw } = await volumesKnownHealthCheck.ask(
-      createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [], periodSeconds: 0 }),
-      0,
-    )
+      const {
+        saw,
+        well,
+        unknown = false,
+      } = await volumesKnownHealthCheck.ask(
+        createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [], periodSeconds: 0 }),
+        0,
+      )
 
-    expect(saw).toContain('; no answer from old-S7')
+      expect([saw, well, unknown]).toEqual([
+        expect.stringContaining('no answer from old-S7'),
+        deactivated,
+        !deactivated,
+      ])
+    },
+  )
+
+  test('that a pod of an SDK service has lost is one piece of advice, however many tasks the pod has', async () => {
+    const service = { name: 'db', role: 'db-role', frameworkId: 'F', isLabelled: true }
+    const lost = { volume: 'lost' }
+    const { fake } = cluster({ ...recordedTree, ...sdkTree(service, { 'node-1-server': lost, 'node-1-repair': lost }) })
+
+    expect((await say(fake)).match(/pod replace [\w-]*/g)).toEqual(['pod replace node-1'])
   })
 
   test('is no finding if it was only just being created', async () => {
