@@ -2,17 +2,17 @@
 
 import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
-import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
+import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
-import type { Loss } from '../src/plan/losses.ts'
-import { changeNote, type KeyNote, listNote, lossNote, toPlanNotes, wayBackNote } from '../src/plan/notes.ts'
+import type { Outages } from '../src/plan/facts/outages.ts'
+import { changeNote, type KeyNote, stopNote, toPlanNotes, wayBackNote } from '../src/plan/notes.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
+import type { Gate, GateTiming, LanePart, NodeName } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
 import { agentActiveGate, mesosRegistryWritableGates } from './gates.ts'
 import { describeRollout } from './rollout.ts'
-import { canDrainGate, tasksReturnGate } from './tasks.ts'
+import { buildDrainParts, canDrainGate, tasksReturnGate } from './tasks.ts'
 
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
@@ -21,19 +21,8 @@ interface CommonOptions {
 }
 
 export interface DrainAgentsPlanOptions extends CommonOptions {
-  readonly agents: readonly {
-    readonly name: NodeName
-    readonly address: string
-    readonly id: string
-    /** The apps that must run elsewhere before the next agent is drained. */
-    readonly apps: readonly AppTaskCountBaseline[]
-    readonly pods: readonly string[]
-  }[]
-  /** Marathon's framework id. */
-  readonly frameworkId: string | null
-  /** Descriptions of the tasks that will end, one line per app. */
-  readonly endingTasks: readonly string[]
-  readonly losses: readonly Loss[]
+  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStatus }[]
+  readonly outages: Outages
   /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
   /** The longest time in seconds that a task gets to end by itself; null keeps each task's own grace period. */
@@ -41,24 +30,22 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
   readonly reason: string | null
 }
 
-export const buildDrainLossNote = ({ losses }: DrainAgentsPlanOptions): KeyNote =>
-  lossNote('Tasks that start there before the drain begins end too.', losses)
+export const listDrainNotes = ({ outages, hasOthers }: DrainAgentsPlanOptions): readonly KeyNote[] => [
+  ...outages.notes,
+  ...(hasOthers ? [] : [stopNote('NO OTHER AGENT is active: nothing can start elsewhere.')]),
+]
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPlan['watched']): DcosPlan {
-  const { cluster, masters, agents, endingTasks: endingLines, timeouts } = options
+  const { cluster, masters, agents, timeouts } = options
   const agentNamesText = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   const plan: DcosPlan = {
     ...resumablePlanFields('drain-agents', cluster),
     title: `Drain ${agentNamesText} of ${cluster.name}`,
     accepted: [],
     notes: toPlanNotes([
-      listNote(
-        'loss',
-        endingLines.length === 0 ? `No task runs on ${agentNamesText}` : `These tasks on ${agentNamesText} end`,
-        [...endingLines, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
-      ),
+      ...listDrainNotes(options),
+      ...(options.outages.notes.length === 0 ? [stopNote(`No task serves on ${agentNamesText}.`)] : []),
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
-      buildDrainLossNote(options),
       wayBackNote("Mesos can't cancel a drain. The agents get no tasks until you activate them."),
     ]),
     stages: nonEmptyStages(
@@ -94,27 +81,18 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
 }
 
 export function buildDrainAgentSteps(
-  { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
-  { frameworkId, graceSeconds, timeouts }: DrainAgentsPlanOptions,
-  staysDrained: boolean,
-): readonly (Step<Action> | Gate<Check>)[] {
-  const drainTiming = { ...timeouts.agent, within: timeouts.agent.within + (graceSeconds ?? 0) }
+  { name: node, id, standing }: DrainAgentsPlanOptions['agents'][number],
+  { outages: { tolerance, stranded }, graceSeconds, timeouts }: DrainAgentsPlanOptions,
+  staysDown: boolean,
+  guards: readonly Gate<Check>[] = [],
+): readonly LanePart<Action, Check>[] {
+  const turn = { node, id, ...tolerance, ...(staysDown && { staysDown }) }
   return [
-    canDrainGate([{ name: node, id }], timeouts.cluster, { countsTasks: true }),
-    step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: graceSeconds }),
-    gate('drained', `Every task on ${node} has ended`, { ask: 'agent-standing', node, id, is: 'drained' }, drainTiming),
-    gate(
-      'apps-elsewhere',
-      'Its apps run elsewhere',
-      // Store the agent's host in the check, and so in the journal: Mesos forgets the host of an agent that is switched
-      // off.
-      { ask: 'as-before', baseline: { frameworkId, agents: [{ node, address, id }], apps } },
-      timeouts.agent,
-    ),
-    ...(pods.length === 0
-      ? []
-      : [gate('pods-elsewhere', 'Its pods run elsewhere', { ask: 'apps-settled', apps: [], pods }, timeouts.agent)]),
-    tasksReturnGate(node, timeouts.agent, staysDrained),
+    ...buildDrainParts({ turn, isActive: standing === 'active', graceSeconds, guards, timeouts }),
+    tasksReturnGate(node, timeouts.agent, {
+      ...(staysDown && { staysDrained: true }),
+      ...(stranded.length > 0 && { stranded }),
+    }),
   ]
 }
 

@@ -98,7 +98,7 @@ export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 interface BaselineExclusions {
   readonly otherAgents?: readonly AgentNameAddressAndId[]
   readonly unreachable?: ClusterBaseline['unreachable']
-  readonly followsScaling?: true
+  readonly spreadApps?: readonly string[]
   readonly idsMayChange?: boolean
 }
 
@@ -107,7 +107,7 @@ export const healthyAsBeforeGate = (
   agents: readonly AgentNameAddressAndId[],
   { frameworkId, apps }: ClusterFacts['marathon'],
   timing: GateTiming,
-  { otherAgents = [], unreachable = [], followsScaling, idsMayChange }: BaselineExclusions = {},
+  { otherAgents = [], unreachable = [], spreadApps = [], idsMayChange }: BaselineExclusions = {},
 ): CheckGate => {
   const toBaselineAgents = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
   const baseline = {
@@ -120,7 +120,7 @@ export const healthyAsBeforeGate = (
   const asBeforeCheck = {
     ask: 'as-before',
     baseline,
-    ...(followsScaling && { followsScaling }),
+    ...(spreadApps.length > 0 && { spreadApps }),
     ...(idsMayChange && { idsMayChange }),
   } as const
   return gate('as-before', 'Agents and apps are as healthy as before', asBeforeCheck, timing)

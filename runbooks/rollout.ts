@@ -46,7 +46,7 @@ export function rollout(
     // The first hook stands before the lane's own gates, since a resume repeats only those directly before a step.
     return lane(node, [
       ...(hooks?.beforeNode ? [...gatesForHook, hookStep('beforeNode')] : []),
-      ...parts.filter(part => part.kind !== 'during'),
+      ...parts,
       ...(hooks?.afterNode ? [hookStep('afterNode')] : []),
     ])
   })

@@ -4,7 +4,7 @@ import { type ActionData, listActions, type PartId } from '../plan/types.ts'
 import { JournalWriteError } from './errors.ts'
 import type { DisplayedEvent, RunEvent, RunProgressEvent, RunStopReason } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
-import type { EnginePorts, StepContext } from './ports.ts'
+import type { EnginePorts, GateRunInfo, StepContext } from './ports.ts'
 import type { ResumeState } from './resume-point.ts'
 import { createRunStateTracker, getPartOrThrow, type RunState } from './state.ts'
 
@@ -93,6 +93,11 @@ export function createRunDriver(initialState: RunState, enginePorts: EnginePorts
   }
 }
 
+export const getRunInfo = ({ state, record }: Pick<RunDriver, 'state' | 'record'>): GateRunInfo => ({
+  ...state,
+  remember: changes => record({ event: 'remembered', changes }),
+})
+
 export function createStepContext(
   { state, ports, emit, record }: RunDriver,
   part: PartId,
@@ -107,6 +112,7 @@ export function createStepContext(
     token: ports.lock.token,
     finished: () => finishedActions(state),
     planned: () => listActions(state.plan),
+    getRunInfo: () => getRunInfo({ state, record }),
     isAccepted: name => state.accepted.has(name),
     recordName: chosenName => record({ event: 'step-named', part, name: chosenName }),
     nameOf: stepId => state.names.get(stepId),

@@ -4,12 +4,12 @@ import { formatDuration } from '../base/text/durations.ts'
 import { atThisGate, fillInGateId, listFailures } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { NoAnswerError, type PollCountdown, startPollCountdown } from './countdown.ts'
-import type { RunDriver } from './driver.ts'
+import { getRunInfo, type RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { createFlapTracker } from './flapping.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { findStepAfterGate } from './plan-parts.ts'
-import type { EnginePorts, GateChecker, GateRunInfo } from './ports.ts'
+import type { EnginePorts, GateChecker } from './ports.ts'
 import { getPartOrThrow, type RunState } from './state.ts'
 
 const noAnswerPrefix = 'the check failed to run: '
@@ -137,11 +137,6 @@ async function runCheck<C extends CheckData>(
     }
   }
 }
-
-export const getRunInfo = ({ state, record }: RunDriver): GateRunInfo => ({
-  ...state,
-  remember: changes => record({ event: 'remembered', changes }),
-})
 
 /** Returns true if the step that follows this gate has been started before. */
 function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {

@@ -1,9 +1,14 @@
 // Says how far the lane of a node has got.
-import type { Lane } from '../plan/types.ts'
+import { type Lane, type LanePart, listLaneSteps } from '../plan/types.ts'
 import type { RunState } from './state.ts'
 
-export const hasLaneBegun = ({ steps }: Pick<RunState, 'steps'>, { parts }: Lane): boolean =>
-  parts.some(({ kind, id }) => kind === 'step' && steps.get(id)?.is !== 'not-started')
+export function hasLaneBegun({ steps }: Pick<RunState, 'steps'>, { parts }: Lane): boolean {
+  const hasBegun = (part: LanePart): boolean =>
+    part.kind === 'during'
+      ? listLaneSteps({ parts: [part] }).some(hasBegun)
+      : part.kind === 'step' && steps.get(part.id)?.is !== 'not-started'
+  return parts.some(hasBegun)
+}
 
 /** Hooks only accompany the work on a node. */
 export const hasLaneWorked = (state: Pick<RunState, 'steps'>, { node, parts }: Lane): boolean =>

@@ -1,6 +1,6 @@
 // Runs one lane (the parts for one node) of a `rolling`.
 
-import type { Lane, PartId, RollingPart } from '../plan/types.ts'
+import { type Lane, listLaneSteps, type PartId, type RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { isBlockedByFailures } from './budget.ts'
 import type { RunDriver } from './driver.ts'
@@ -28,7 +28,7 @@ export async function runLane(
   const rollingId = rollingPart.id
   const lane = { node, parts }
   const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `${node} is no longer next` }
-  const laneSteps = parts.filter(lanePart => lanePart.kind === 'step')
+  const laneSteps = listLaneSteps(lane)
   const turnCheckIds = laneSteps.filter(({ isHook }, stepIndex) => stepIndex === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>
     (!hasLaneBegun(driver.state, lane) && findWindowStop(driver, rollingPart) !== undefined) ||

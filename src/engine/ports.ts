@@ -36,6 +36,8 @@ export interface StepContext {
   finished?(): readonly ActionData[]
   /** Returns the actions of all steps, in plan order. */
   planned?(): readonly ActionData[]
+  /** What a gate knows of the run. */
+  getRunInfo?(): GateRunInfo
   /** True if an operator's override has accepted this for the rest of the run. */
   isAccepted?(name: string): boolean
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */

@@ -28,14 +28,16 @@ export const forbidOverride = (noOverrideReason: string, baseGate: Gate<Check>):
 })
 
 /** Prefixes a part's id, which makes a path such as `masters/m2/upgrade`. */
-const prefixId = <P extends LanePart<Action, Check>>(idPrefix: string, stepOrGate: P): P => ({
-  ...stepOrGate,
-  id: `${idPrefix}/${stepOrGate.id}`,
-})
+export function prefixId(idPrefix: string, part: LanePart<Action, Check>): LanePart<Action, Check> {
+  const prefix = <P extends { readonly id: string }>(inner: P): P => ({ ...inner, id: `${idPrefix}/${inner.id}` })
+  return part.kind === 'during'
+    ? { ...prefix(part), open: prefix(part.open), parts: part.parts.map(prefix), close: prefix(part.close) }
+    : prefix(part)
+}
 
-export const lane = (node: NodeName, stepsAndGates: readonly (Step<Action> | Gate<Check>)[]): Lane<Action, Check> => ({
+export const lane = (node: NodeName, parts: readonly LanePart<Action, Check>[]): Lane<Action, Check> => ({
   node,
-  parts: stepsAndGates,
+  parts,
 })
 
 export function rolling(

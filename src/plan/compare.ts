@@ -6,7 +6,9 @@ import type { DcosPlan } from './dcos-plan.ts'
 import {
   flattenPart,
   type Gate,
+  type LanePart,
   listActions,
+  listSteps,
   listTopLevelParts,
   type PartId,
   type PlanPart,
@@ -23,7 +25,11 @@ export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): r
   ...differences('the plan: cluster', { id: savedPlan.cluster.id }, { id: freshPlan.cluster.id }),
   ...differences('the plan: on failure', savedPlan.onFailure, freshPlan.onFailure),
   ...listDifferences('the plan: accepted', withoutLosses(savedPlan), withoutLosses(freshPlan)),
-  ...sequenceDifferences('the plan', listTopLevelParts(savedPlan), listPartsToCompare(savedPlan, freshPlan)),
+  ...sequenceDifferences(
+    'the plan',
+    listTopLevelParts(savedPlan),
+    listPartsToCompare(savedPlan, withoutNewMoves(savedPlan, freshPlan)),
+  ),
 ]
 
 /** These change nothing in the cluster. */
@@ -48,6 +54,24 @@ function listPartsToCompare(savedPlan: DcosPlan, freshPlan: DcosPlan): readonly 
   const isAdded = (part: Step<Action> | Gate<Check>) =>
     part.kind === 'gate' || (backupsAndTrials.has(part.action.do) && !savedActions.has(part.action.do))
   return parts.filter(part => part.kind === 'gate' || savedIds.has(part.id) || !flattenPart(part).every(isAdded))
+}
+
+/** Up to 0.9.0, a drain ended all tasks at once. To move some of them first stays within that. */
+function withoutNewMoves(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
+  const isMove = (part: DcosPart): boolean =>
+    part.kind === 'step' && (part.action.do === 'move-instances' || part.action.do === 'reopen-agent')
+  if (listSteps(savedPlan).some(isMove)) return freshPlan
+  const strip = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] =>
+    flattenPart(part).some(isMove) ? flattenPart(part).filter(inner => !isMove(inner)) : [part]
+  const stages = freshPlan.stages.map(stage => ({
+    ...stage,
+    parts: stage.parts.flatMap((part): readonly DcosPart[] =>
+      part.kind === 'rolling'
+        ? [{ ...part, lanes: part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(strip) })) }]
+        : strip(part),
+    ),
+  }))
+  return { ...freshPlan, stages }
 }
 
 const withoutLosses = ({ accepted }: DcosPlan) =>

@@ -98,22 +98,19 @@ export function describeUncompared({ release, unrecorded }: ApprovedPlan): strin
 const listLosses = ({ notes, accepted }: DcosPlan): readonly Loss[] =>
   [...notes, ...accepted].flatMap(({ losses = [] }) => losses)
 
-/** Returns the apps and frameworks that may fall below their capacity, each with whether it may stop altogether. */
-const listOutages = (plan: DcosPlan): ReadonlyMap<string, boolean> =>
-  new Map(
+/** Returns the services that may lose more than they can spare. */
+const listOutages = (plan: DcosPlan): ReadonlySet<string> =>
+  new Set(
     listChecks(plan).flatMap(check =>
-      check.ask === 'can-lose-tasks'
-        ? check.accepted.map(name => [name, !check.mustServe?.includes(name)] as const)
-        : [],
+      check.ask === 'may-go-down' ? [...(check.named ?? []), ...(check.covered ?? [])] : [],
     ),
   )
 
 function listNewOutages(expectedPlan: DcosPlan, newPlan: DcosPlan): readonly string[] {
-  const expectedOutages = listOutages(expectedPlan)
-  return [...listOutages(newPlan)].flatMap(([name, mayStop]) => {
-    if (!expectedOutages.has(name)) return `the outage of ${name} is not in the plan`
-    return mayStop && !expectedOutages.get(name) ? `${name} keeps serving in the plan, and would stop now` : []
-  })
+  const expected = listOutages(expectedPlan)
+  return [...listOutages(newPlan)]
+    .filter(name => !expected.has(name))
+    .map(name => `the outage of ${name} is not in the plan`)
 }
 
 /** A task that starts again elsewhere gets another UUID. What stands before that names its app or pod. */
@@ -121,7 +118,7 @@ const getTaskName = (taskId: string): string =>
   taskId.replace(/[._-]*(instance-)?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}.*/, '') || taskId
 
 function summarizeTaskLosses(plan: DcosPlan) {
-  const checks = listChecks(plan).filter(check => check.ask === 'tasks-survive')
+  const checks = listChecks(plan).flatMap(check => (check.ask === 'may-go-down' && check.restart) || [])
   const tasks = checks.flatMap(({ accepted }) =>
     accepted.flatMap(({ framework, ids }) => ids.map(id => ({ framework, id }))),
   )

@@ -21,6 +21,20 @@ const watchedTaskSchema = z.object({
 })
 export type WatchedTask = Immutable<z.infer<typeof watchedTaskSchema>>
 
+const serviceRecordSchema = z.object({
+  name: z.string(),
+  /** The fewest instances that have served, and of how many. */
+  lowest: z.tuple([z.number(), z.number()]).exactOptional(),
+  /** The run has taken more than it can spare; and when that was last so. */
+  isOut: z.boolean().exactOptional(),
+  outUntil: z.number().exactOptional(),
+  /** Of an app that was stable: its last crash, and how many there were on finished and on untouched agents. */
+  crashedAt: z.number().exactOptional(),
+  onFinished: z.number().exactOptional(),
+  onUntouched: z.number().exactOptional(),
+})
+export type ServiceRecord = Immutable<z.infer<typeof serviceRecordSchema>>
+
 /** Null removes an entry. */
 const changesOf = <T extends z.ZodType>(value: T) => z.array(z.tuple([z.string(), value.nullable()])).exactOptional()
 
@@ -32,6 +46,10 @@ export const memoryChangesSchema = z.object({
   /** The tasks that have served and are still wanted, by their names. */
   tasks: changesOf(watchedTaskSchema),
   apps: changesOf(presenceSchema),
+  /** Only those that have lacked instances, or crashed. */
+  services: changesOf(serviceRecordSchema),
+  /** The services that have served on each canary during the soak. */
+  soaked: changesOf(z.array(z.string())),
   /** Metronome's jobs. */
   jobs: changesOf(presenceSchema),
   /** Metronome's `version`, as of its last answer. */
@@ -55,6 +73,8 @@ const topics = memoryChangesSchema.keyof().options
 export const copyMemory = (memory?: RunMemory): RunMemory => ({
   tasks: new Map(memory?.tasks),
   apps: new Map(memory?.apps),
+  services: new Map(memory?.services),
+  soaked: new Map(memory?.soaked),
   jobs: new Map(memory?.jobs),
   metronome: new Map(memory?.metronome),
   crashes: new Map(memory?.crashes),

@@ -69,7 +69,9 @@ function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVe
         return describeAction(only.action, isVerbose).flatMap(line =>
           wrapText(`       ${laneGroups.length === 1 ? '' : `${namesText}: `}${line}`, defaultWrapColumns, '         '),
         )
-      const stepLines = sampleLane.parts.flatMap(lanePart => lanePartLines(lanePart, '     ', isVerbose))
+      const stepLines = sampleLane.parts
+        .flatMap(flattenPart)
+        .flatMap(lanePart => lanePartLines(lanePart, '     ', isVerbose))
       if (stepLines.length === 0) return []
       const groupText = lookalikes.length === 0 ? '' : `${laneGroups.length === 1 ? 'each node' : namesText}, here for `
       return [...wrapText(`   Steps for ${groupText}${sampleLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
@@ -81,6 +83,7 @@ function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVe
 function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonly (readonly Lane<Action, Check>[])[] {
   const describeSteps = ({ parts }: Lane<Action, Check>) =>
     parts
+      .flatMap(flattenPart)
       .flatMap(part => (part.kind === 'step' ? [part.action.do, ...describeAction(part.action, true)] : []))
       .join('\n')
   return [...Map.groupBy(lanes, describeSteps).values()]

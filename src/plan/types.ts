@@ -230,6 +230,8 @@ export const watchedAtStartSchema = z.strictObject({
       serving: z.number(),
       /** The node of each serving instance, if they have volumes. */
       volumes: z.array(z.string()).exactOptional(),
+      /** Its version, if it is whole and has not crashed lately. */
+      stableVersion: z.string().exactOptional(),
     }),
   ),
   frameworks: z.record(z.string(), z.enum(['must-return', 'may-end'])),
@@ -301,6 +303,14 @@ export function flattenPart<A extends ActionData, C extends CheckData>(
   if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(flattenPart))
   return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
 }
+
+/** Also those inside a `during`. */
+export const listLaneSteps = <A extends ActionData>({ parts }: Pick<Lane<A>, 'parts'>): readonly Step<A>[] =>
+  parts.flatMap(flattenPart).filter(part => part.kind === 'step')
+
+/** Returns the steps that are in no lane. */
+export const listOwnSteps = <A extends ActionData>(plan: Pick<Plan<A>, 'stages'>): readonly Step<A>[] =>
+  listLaneSteps({ parts: listTopLevelParts(plan).filter(part => part.kind !== 'rolling') })
 
 export const listSteps = <A extends ActionData>(plan: Pick<Plan<A>, 'stages'>): readonly Step<A>[] =>
   listTopLevelParts(plan)

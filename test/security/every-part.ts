@@ -144,6 +144,8 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'reset-cluster-id': { do: 'reset-cluster-id', node: 'a1', address: '10.0.0.21' },
   'write-master-list': { do: 'write-master-list', node: 'a1', address: '10.0.0.21' },
   'drain-agent': { do: 'drain-agent', node: 'a1', id: '68f22737-S0', grace: 60 },
+  'move-instances': { do: 'move-instances', node: 'a1', id: '68f22737-S0', within: 600, every: 5 },
+  'reopen-agent': { do: 'reopen-agent', node: 'a1', id: '68f22737-S0' },
   'deactivate-agent': { do: 'deactivate-agent', node: 'a1', id: '68f22737-S0' },
   'activate-agent': { do: 'activate-agent', node: 'a1', id: '68f22737-S0' },
   'restart-node': { do: 'restart-node', node: 'm1', role: 'master' },
@@ -261,11 +263,17 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },
   'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.2.1', before: { Docker: '19.03.13' } },
   'host-changes': { ask: 'host-changes', node: 'a1', before: { kernel: '3.10.0' } },
-  'can-lose-tasks': {
-    ask: 'can-lose-tasks',
+  'may-go-down': {
+    ask: 'may-go-down',
     node: 'a1',
     id: '68f22737-S0',
-    accepted: ['/web'],
+    named: ['/db'],
+    covered: ['/web'],
+    restart: {
+      target: { version: '2.2.1' },
+      accepted: [{ framework: '68f22737-0001', ids: ['web.1'] }],
+      acceptedFrameworks: ['F'],
+    },
   },
   'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
   'node-checks': { ask: 'node-checks', masters: ['m1', 'm3'], except: 'm2' },
@@ -280,7 +288,6 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
     id: '68f22737-S0',
     before: { cpus: 4, mem: 2048, disk: 4096, reserved: [] },
   },
-  'apps-spread': { ask: 'apps-spread', apps: ['/web'] },
   'kafka-in-sync': { ask: 'kafka-in-sync', roots: ['/kafka'] },
   'all-serving': { ask: 'all-serving', masters },
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
@@ -328,13 +335,6 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   'attributes-kept': { ask: 'attributes-kept', node: 'a1', version: '2.2.1', reinstalls: true },
   'masters-can-start': { ask: 'masters-can-start', masters, reinstalls: true },
   'services-can-start': { ask: 'services-can-start', what: 'zookeeper', masters },
-  'tasks-survive': {
-    ask: 'tasks-survive',
-    node: 'a1',
-    target: { version: '2.2.1' },
-    accepted: [{ framework: '68f22737-0001', ids: ['web.1'] }],
-    acceptedFrameworks: ['F'],
-  },
   'tasks-kept': {
     ask: 'tasks-kept',
 
@@ -371,7 +371,6 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree, afterStop: 'subtree/stop' },
   'schedulers-stopped': { ask: 'schedulers-stopped', ...subtree },
   'metronome-answers': { ask: 'metronome-answers' },
-  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1' },
   'as-before': {
     ask: 'as-before',
     baseline: {

@@ -438,9 +438,27 @@ async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest):
   const ofStandby = service === 'marathon' && (await answerAsMarathonStandby(cluster, node, request))
   if (ofStandby) return ofStandby
   if (service === 'marathon' && request.path === '/ping') return { status: 200, headers: {}, body: Buffer.from('pong') }
+  if (service === 'marathon' && (request.method ?? 'GET') !== 'GET') return changeInMarathon(cluster, request)
   const known = service === 'marathon' ? marathon(cluster) : exhibitor(cluster)
   const body = known[request.path.replace(/^\/v2\/apps\?embed=apps\.counts.*/, '/v2/apps')]
   return body === undefined ? { status: 404, headers: {}, body: Buffer.from('not found') } : json(body)
+}
+
+/** A kill starts nothing first, and passes over pods (mesosphere/marathon TasksResource and QueueResource). */
+function changeInMarathon({ marathon, frameworks }: FakeCluster, { method, path, body = '' }: HttpRequest) {
+  const kill = (isNamed: (taskId: string) => boolean): ServiceResponse => {
+    const tasks = frameworks.flatMap(({ name, tasks }) => (name === 'marathon' && Array.isArray(tasks) ? tasks : []))
+    const ids = tasks.flatMap(({ id, state }) => (isNamed(id) && state === 'TASK_RUNNING' ? id : []))
+    marathon.onKill?.(ids)
+    return json({ tasks: ids.map(id => ({ id })) })
+  }
+  const [, instanceId] = /^\/v2\/pods\/.+::instances\/(.+)$/.exec(path) ?? []
+  const [, delayed] = /^\/v2\/queue(\/.+)\/delay$/.exec(path) ?? []
+  if (method === 'POST' && path === '/v2/tasks/delete')
+    return kill(id => JSON.parse(body).ids.includes(id) && id.includes('._app.'))
+  if (method === 'DELETE' && instanceId) return kill(id => id.startsWith(`${instanceId}.`))
+  const isReset = method === 'DELETE' && delayed !== undefined && marathon.resetDelay?.(delayed)
+  return { status: isReset ? 204 : 404, headers: {}, body: Buffer.from(isReset ? '' : 'not found') }
 }
 
 /** A standby forwards every path (mesosphere/marathon LeaderProxyFilter). Returns nothing if the leader answers well. */
@@ -822,7 +840,7 @@ const marathon = ({ marathon }: FakeCluster): Readonly<Record<string, unknown>> 
     frameworkId: marathon.frameworkId,
   },
   '/v2/deployments': marathon.deployments,
-  '/v2/queue': { queue: [] },
+  '/v2/queue': { queue: marathon.queue ?? [] },
   '/v2/apps': { apps: marathon.apps },
   '/v2/pods/::status': marathon.pods,
   '/v2/groups?embed=group.groups&embed=group.apps&embed=group.pods': {

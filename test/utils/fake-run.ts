@@ -7,6 +7,7 @@ import { checkSchema } from '../../src/plan/checks.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { listRollouts } from '../../src/plan/estimate.ts'
 import type { MemoryChanges } from '../../src/plan/memory.ts'
+import { listLaneSteps } from '../../src/plan/types.ts'
 import { askCheck } from '../../src/runs/readiness.ts'
 import type { FakeContext } from './fake-world.ts'
 
@@ -40,7 +41,7 @@ export function fakeRun(fake: FakeContext, plan: DcosPlan, events: readonly RunE
     begin(node: string) {
       const { rolling, parts } = findLane(node)
       applyEvent({ event: 'lane-started', rolling, node, because: '' })
-      applyEvent({ event: 'step-started', part: parts.find(({ kind }) => kind === 'step')?.id ?? '' })
+      applyEvent({ event: 'step-started', part: listLaneSteps({ parts })[0]?.id ?? '' })
     },
     finish: (node: string) => applyEvent({ event: 'lane-finished', rolling: findLane(node).rolling, node }),
   }

@@ -104,6 +104,11 @@ export interface FakeCluster {
     apps: FakeApp[]
     /** As Marathon describes them; undefined: one so old that it has none. */
     pods?: readonly JsonObject[]
+    readonly queue?: readonly JsonObject[]
+    /** Gets the ids of the tasks that it is told to kill. */
+    onKill?(taskIds: readonly string[]): void
+    /** Returns whether an instance of the app waits in the queue. */
+    resetDelay?(appId: string): boolean
     /** In the root group, as written. */
     definitions: JsonObject[]
     deployments: {

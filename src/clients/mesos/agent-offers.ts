@@ -5,16 +5,13 @@ import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 const attributeSchema = z.union([z.string(), z.number()]).transform(String)
 const amountSchema = z.number().default(0)
 const sizeSchema = z.object({ cpus: amountSchema, mem: amountSchema, disk: amountSchema, gpus: amountSchema })
-const agentsSchema = z.object({
-  slaves: z.array(
-    z.object({
-      hostname: z.string(),
-      attributes: z.record(z.string(), attributeSchema).default({}),
-      unreserved_resources: sizeSchema,
-      reserved_resources: z.record(z.string(), sizeSchema).default({}),
-    }),
-  ),
+export const agentCapacitySchema = z.object({
+  hostname: z.string(),
+  attributes: z.record(z.string(), attributeSchema).default({}),
+  unreserved_resources: sizeSchema,
+  reserved_resources: z.record(z.string(), sizeSchema).default({}),
 })
+const agentsSchema = z.object({ slaves: z.array(agentCapacitySchema) })
 
 /** Amounts of resources. Memory and disk are in MB. */
 export type AgentResourceAmounts = Readonly<z.output<typeof sizeSchema>>

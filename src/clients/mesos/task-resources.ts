@@ -137,7 +137,9 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
     const isReady = check?.type !== 'COMMAND' || check.command?.exit_code === 0
     const sharesVolume = isInPodWithVolume(task) || (isCompleted && kindsWithVolume.has(getKind(task)))
     const hasReservation = task.resources.some(({ role, reservations }) => role !== '*' || reservations.length > 0)
-    const outcome = getTaskOutcome(task)
+    // An executor that kills its task for a failed health check says so (apache/mesos src/launcher/executor.cpp).
+    const outcome =
+      task.state === 'TASK_KILLED' && task.statuses.at(-1)?.healthy === false ? 'failed' : getTaskOutcome(task)
     return {
       id: task.task_id.value,
       name: task.name,

@@ -8,7 +8,14 @@ import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import type { NodeName, PartId, Plan, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
+import {
+  listLaneSteps,
+  type NodeName,
+  type PartId,
+  type Plan,
+  type RollingPart,
+  type RollingTimeEstimate,
+} from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `finishedNodes` lists the nodes whose work is already done. */
 export async function addTimeEstimates(
@@ -40,7 +47,7 @@ function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan
 /** One maintenance takes seconds for a node and the next half an hour, so only the same steps compare. */
 function describeWork(plan: Pick<Plan, 'stages'>, rollingPartId: PartId): string {
   const laneParts = listRollingParts(plan).find(({ id }) => id === rollingPartId)?.lanes[0]?.parts ?? []
-  const firstLaneActions = laneParts.flatMap(part => (part.kind === 'step' ? part.action : []))
+  const firstLaneActions = listLaneSteps({ parts: laneParts }).map(({ action }) => action)
   return JSON.stringify(firstLaneActions, ['do', 'command', 'onlyIfNeeded'])
 }
 

@@ -2,13 +2,28 @@
 
 import type { RolloutSettings } from '../../../runbooks/rollout.ts'
 import { type AgentStatus, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
-import { followTasks } from '../../plan/facts/task-ledger.ts'
+import type { ServicesView } from '../../plan/facts/may-go-down.ts'
+import { followTasks, getServiceKey, listCrashingServices } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, type RunMemory } from '../../plan/memory.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getLedgerSettings } from './ledger-settings.ts'
 import { fetchTaskSnapshot } from './task-snapshot.ts'
 import { discoverZones } from './zones.ts'
+
+export interface FirstLook extends ServicesView {
+  /** In seconds since 1970. */
+  readonly now: number
+}
+
+/** Returns the services, and the ledger with which a run would begin. */
+export async function discoverServices(ctx: ClusterContext): Promise<FirstLook> {
+  const snapshot = await fetchTaskSnapshot(ctx)
+  const no = () => false
+  const rules = { ...getLedgerSettings(ctx.file), isAccepted: no, isTouched: no, isOpen: no, isExcused: no }
+  const known: RunMemory = { ...copyMemory(), apps: new Map(snapshot.instancesByApp.keys().map(id => [id, 'present'])) }
+  return { ...followTasks(known, snapshot, rules), services: snapshot.services, now: snapshot.now }
+}
 
 /**
  * @param agents those that go down zone by zone
@@ -17,19 +32,24 @@ import { discoverZones } from './zones.ts'
 export async function discoverRolloutSettings(
   ctx: ClusterContext,
   agents: readonly { readonly name: NodeName; readonly standing: AgentStatus }[],
+  look?: FirstLook,
 ): Promise<RolloutSettings> {
-  const [snapshot, zones] = await Promise.all([fetchTaskSnapshot(ctx), discoverZones(ctx, agents)])
+  const [{ services, ledger }, zones] = await Promise.all([look ?? discoverServices(ctx), discoverZones(ctx, agents)])
   const { frameworks = {}, ignoredGroups = [] } = ctx.file.upgrade
-  const no = () => false
-  const rules = { ...getLedgerSettings(ctx.file), isAccepted: no, isTouched: no, isOpen: no, isExcused: no }
-  const wanted = [...snapshot.instancesByApp].filter(([id]) => !rules.isIgnored(id))
-  const known: RunMemory = { ...copyMemory(), apps: new Map(wanted.map(([id]) => [id, 'present'])) }
-  const { ledger } = followTasks(known, snapshot, rules)
   const tasksByApp = Map.groupBy(ledger.tasks.values(), ({ service, isApp }) => isApp && service)
-  const apps = wanted.map(([id, instances]) => {
+  const wanted = [...services.values()].filter(({ kind, isIgnored }) => kind !== 'framework' && !isIgnored)
+  const crashing = listCrashingServices(ledger)
+  const apps = wanted.map(({ name: id, wantedCount: instances, version = '' }) => {
     const tasks = tasksByApp.get(id) ?? []
     const volumes = tasks.flatMap(({ holds, node }) => (holds === 'volume' ? node : []))
-    return { id, instances, serving: tasks.length, ...(volumes.length > 0 && { volumes }) }
+    const isStable = tasks.length === instances && !crashing.has(getServiceKey({ service: id, isApp: true }))
+    return {
+      id,
+      instances,
+      serving: tasks.length,
+      ...(volumes.length > 0 && { volumes }),
+      ...(isStable && { stableVersion: version }),
+    }
   })
   const drainedAgents = agents.filter(isAgentDeactivated).map(({ name }) => name)
   return { hooks: ctx.file.hooks, zones, drainedAgents, watched: { apps, frameworks, ignoredGroups } }

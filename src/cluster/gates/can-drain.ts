@@ -6,7 +6,7 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchMaintenanceWindows, type MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { atThisGate } from '../../plan/override.ts'
-import { sanitizeName } from '../../plan/values.ts'
+import { sanitizeServiceName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildPostToMesosCommand } from '../discovery/maintenance.ts'
 import { fetchAgents, findAgentOnMachine, findLeadingMaster } from '../discovery/mesos-leader.ts'
@@ -17,7 +17,7 @@ type Machine = { readonly hostname?: string | undefined; readonly ip?: string | 
 const isMachineOf = ({ hostname, address }: MesosAgent, machine: Machine): boolean =>
   machine.ip === address && machine.hostname?.toLowerCase() === hostname?.toLowerCase()
 
-export const checkCanDrain: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
+export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
   const wanted = 'no maintenance schedule, and a connected scheduler for every task'
   const leader = await findLeadingMaster(ctx)
   const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')
@@ -39,10 +39,12 @@ export const checkCanDrain: GateCheck<'can-drain'> = async (check, ctx, _signal,
   )
   const nodeById = new Map(agents.map(({ id, node }) => [id, node]))
   const orphans = tasks.filter(({ agent, framework }) => !framework.connected && nodeById.has(agent))
-  const problems = [...Map.groupBy(orphans, ({ framework }) => sanitizeName(framework.name))].map(([name, group]) => {
-    const nodesText = formatShortList([...new Set(group.flatMap(({ agent }) => nodeById.get(agent) ?? []))])
-    return `the scheduler of ${name} is not connected, so a drain of ${nodesText} would never end`
-  })
+  const problems = [...Map.groupBy(orphans, ({ framework }) => sanitizeServiceName(framework.name))].map(
+    ([name, group]) => {
+      const nodesText = formatShortList([...new Set(group.flatMap(({ agent }) => nodeById.get(agent) ?? []))])
+      return `the scheduler of ${name} is not connected, so a drain of ${nodesText} would never end`
+    },
+  )
   if (scheduled.length > 0)
     problems.push(
       `Mesos drains no agent that is in its maintenance schedule: ${formatShortList(scheduled.map(({ node }) => node))}`,
@@ -50,7 +52,9 @@ export const checkCanDrain: GateCheck<'can-drain'> = async (check, ctx, _signal,
   if (problems.length === 0) return { well: true, saw: 'nothing is in the way', wanted }
 
   const names = new Set([
-    ...orphans.map(({ agent, framework }) => `${nodeById.get(agent)} has tasks of ${sanitizeName(framework.name)}`),
+    ...orphans.map(
+      ({ agent, framework }) => `${nodeById.get(agent)} has tasks of ${sanitizeServiceName(framework.name)}`,
+    ),
     ...scheduled.map(({ node }) => `${node} is in the maintenance schedule`),
   ])
   const remainingWindows = windows
@@ -75,5 +79,5 @@ export async function suggestForAbsentScheduler(
     '/teardown',
     `frameworkId=${encodeURIComponent(id)}`,
   )
-  return suggest`start the scheduler of ${sanitizeName(name)} again; if it is gone for good, tear it down, which ends all its tasks:  ${teardown}`
+  return suggest`start the scheduler of ${sanitizeServiceName(name)} again; if it is gone for good, tear it down, which ends all its tasks:  ${teardown}`
 }

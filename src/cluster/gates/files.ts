@@ -3,6 +3,7 @@
 export * from './agent-registered.ts'
 export * from './agents-registered.ts'
 export * from './backups.ts'
+export * from './can-drain.ts'
 export * from './can-start.ts'
 export * from './databases-healthy.ts'
 export * from './dcos-checks.ts'

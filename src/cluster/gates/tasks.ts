@@ -3,7 +3,7 @@
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent, fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
-import type { Check } from '../../plan/checks.ts'
+import type { AgentRestart } from '../../plan/checks.ts'
 import { describeTasks, type EndingTask, includesTask, type TaskRecord, taskLossRisk } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -19,11 +19,18 @@ import { identifyTask } from '../discovery/task-snapshot.ts'
 export const nameTaskEnd = ({ task }: EndingTask): string =>
   `the end of ${nameFrameworkTask(task.id, task.framework.name)}`
 
-/** Also returns the tasks that may end, with an acceptance or without. */
+interface Survival {
+  readonly verdict: CheckVerdict
+  /** The ids of the tasks that may end, with an acceptance or without, and of those that are known to. */
+  readonly mayEnd: ReadonlySet<string>
+  readonly willEnd: ReadonlySet<string>
+}
+
 export async function checkTasksSurvive(
   ctx: ClusterContext,
-  { node, target, accepted, acceptedFrameworks, isRehearsal }: Extract<Check, { ask: 'tasks-survive' }>,
-): Promise<{ readonly verdict: CheckVerdict; readonly mayEnd: readonly TaskRecord[] }> {
+  node: NodeName,
+  { target, accepted, acceptedFrameworks, isRehearsal }: AgentRestart,
+): Promise<Survival> {
   const wanted = 'no task ends but those that you accepted'
   const runningTasks = (await fetchTasks(ctx, node)).filter(task => isKept(ctx.file, task))
   const protectedTasks = runningTasks.filter(
@@ -36,17 +43,23 @@ export async function checkTasksSurvive(
     ...(await findEndingTasks(ctx, node, nonStagingTasks, target !== undefined)),
     ...(isRehearsal ? [] : stagingTasks.map(task => ({ task, node, reason: 'it is still starting' }))),
   ]
-  const mayEnd = [
-    ...runningTasks.filter(task => !protectedTasks.includes(task)),
-    ...endingTasks.map(({ task }) => task),
-  ]
+  const acceptedTasks = runningTasks.filter(task => !protectedTasks.includes(task))
+  const endingAsAccepted = await findEndingTasks(ctx, node, acceptedTasks, target !== undefined).catch(() =>
+    acceptedTasks.map(task => ({ task })),
+  )
+  const willEnd = new Set([...endingTasks, ...endingAsAccepted].map(({ task }) => task.id))
+  const mayEnd = new Set([...acceptedTasks.map(({ id }) => id), ...willEnd])
   if (endingTasks.length === 0) {
-    const mayEndSuffix = mayEnd.length > 0 ? `, ${mayEnd.length} may end as accepted` : ''
+    const mayEndSuffix = mayEnd.size > 0 ? `, ${mayEnd.size} may end as accepted` : ''
     const saw = `${formatCount(protectedTasks.length, 'task')} will keep running${mayEndSuffix}`
-    return { verdict: { well: true, saw, wanted }, mayEnd }
+    return { verdict: { well: true, saw, wanted }, mayEnd, willEnd }
   }
   if (target && hasInstalled(await fetchNodeStatus(ctx, node), target))
-    return { verdict: { well: true, saw: `${node} is done already, and is not stopped`, wanted }, mayEnd: [] }
+    return {
+      verdict: { well: true, saw: `${node} is done already, and is not stopped`, wanted },
+      mayEnd: new Set(),
+      willEnd: new Set(),
+    }
   const verdict: CheckVerdict = {
     well: false,
     saw: `${formatCount(endingTasks.length, 'task')} would end: ${formatShortList(describeTasks(endingTasks), '; ')}`,
@@ -60,7 +73,7 @@ export async function checkTasksSurvive(
       ? suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`
       : suggest`resume when they have finished, or let them end:  ${gateOverrideCommandTemplate}`,
   }
-  return { verdict, mayEnd }
+  return { verdict, mayEnd, willEnd }
 }
 
 /** Asks the agent, whose answer is small. If it hangs or is down, the leader knows its tasks too. */

@@ -27,6 +27,21 @@ export const activateAgentHandler = createStateChangeHandler(
   agentStatus => agentStatus === 'active' || agentStatus === 'not active',
 )
 
+/** Ends the block in which instances are moved. A drain can't be taken back. */
+export const reopenAgentHandler: EngineActionHandler<ActionOf<'reopen-agent'>, ClusterContext> = {
+  probe: async ({ node }, _ctx, step) =>
+    step.finished?.().some(action => action.do === 'drain-agent' && 'node' in action && action.node === node)
+      ? 'in-place'
+      : 'absent',
+
+  async perform({ node, id }, ctx, step) {
+    const { agentStatus = 'not registered' } = await fetchAgentStatus(ctx, { node, id })
+    return agentStatus === 'deactivated'
+      ? activateAgentHandler.perform({ do: 'activate-agent', node, id }, ctx, step)
+      : `${node} is ${agentStatus}`
+  },
+}
+
 async function fetchStatus(ctx: ClusterContext, action: Change): ReturnType<typeof fetchAgentStatus> {
   const found = await fetchAgentStatus(ctx, action)
   if (found.agentStatus !== undefined || !('keepsVolumes' in action)) return found

@@ -6,7 +6,6 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
-import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import {
@@ -15,32 +14,33 @@ import {
   listMasterNames,
 } from '../../cluster/context/cluster-context.ts'
 import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
-import { discoverMarathon } from '../../cluster/discovery/discover.ts'
-import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { assertNotInMaintenance } from '../../cluster/discovery/maintenance.ts'
-import { discoverAgents, findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
-import { discoverRolloutSettings } from '../../cluster/discovery/rollout-settings.ts'
+import { discoverRolloutSettings, discoverServices, type FirstLook } from '../../cluster/discovery/rollout-settings.ts'
 import { fetchVolumes } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { fetchLiveApps } from '../apps/app-sources.ts'
+import { planOutages } from '../../plan/facts/outages.ts'
 import { addVolumeNotes, decideKeptVolumes } from '../restore/volumes/decide.ts'
 import { findKeptVolumes } from '../restore/volumes/survey.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
-import { assessDrainImpact, formatDrainImpact, listDrainLosses } from './drain-impact.ts'
+import { fetchRoom } from './find-room.ts'
 
 export interface DrainFlags {
   readonly names: readonly string[]
   readonly grace?: string | undefined
   readonly reason?: string | undefined
+  readonly accept?: readonly string[] | undefined
 }
 
 /**
  * Returns the plan for `node drain`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export const planNodeDrain = async (ctx: ClusterContext, flags: DrainFlags): Promise<DcosPlan> =>
-  buildDrainPlan(await discoverDrainOptions(ctx, flags), (await discoverRolloutSettings(ctx, [])).watched)
+export async function planNodeDrain(ctx: ClusterContext, flags: DrainFlags): Promise<DcosPlan> {
+  const options = await discoverDrainOptions(ctx, flags)
+  return buildDrainPlan(options, (await discoverRolloutSettings(ctx, [], options.look)).watched)
+}
 
 /**
  * Collects the agents, tasks and apps that a drain affects.
@@ -48,8 +48,8 @@ export const planNodeDrain = async (ctx: ClusterContext, flags: DrainFlags): Pro
  */
 export async function discoverDrainOptions(
   ctx: ClusterContext,
-  { names, grace, reason }: DrainFlags,
-): Promise<DrainAgentsPlanOptions> {
+  { names, grace, reason, accept = [] }: DrainFlags,
+): Promise<DrainAgentsPlanOptions & { readonly look: FirstLook }> {
   const graceSeconds = grace === undefined ? null : parseDurationFlag('grace', grace)
   const { chosenAgents, otherAgents } = await selectDrainableAgents(ctx, names)
   const inactiveAgent = chosenAgents.find(({ standing }) => standing === 'not active')
@@ -58,40 +58,15 @@ export async function discoverDrainOptions(
       `${inactiveAgent.name} is not active, so Mesos can't end its tasks.`,
       suggestUnitRestart(inactiveAgent.name, 'agent'),
     )
-  const [mesosTasks, { frameworkId, apps: marathonApps }, appsAndPods, frameworkTasks] = await Promise.all([
-    fetchMesosTasks(await getMesosLeaderClient(ctx)),
-    discoverMarathon(ctx),
-    fetchLiveApps(ctx),
-    fetchFrameworkTasks(ctx),
-  ])
-  const withVolume = new Set(
-    frameworkTasks.flatMap(({ id, framework, holds }) => (holds === 'volume' ? `${framework.id}/${id}` : [])),
-  )
-  // Mesos lists the tasks of a dead agent as running, until it gives the agent up.
-  const connectedIds = new Set(otherAgents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : id)))
-  const counts = ({ agent, isNotRunning }: MesosTask) =>
-    chosenAgents.some(({ id }) => id === agent) || (connectedIds.has(agent) && !isNotRunning)
-  const impactsPerApp = assessDrainImpact(chosenAgents, {
-    tasks: mesosTasks.filter(counts),
-    apps: appsAndPods,
-    marathon: frameworkId,
-    withVolume,
-  })
-  const listMovingApps = (node: string) =>
-    impactsPerApp.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
+  const [look, findShortages] = await Promise.all([discoverServices(ctx), fetchRoom(ctx)])
+  const nodes = chosenAgents.map(({ name }) => name)
+  const question = { nodes, ends: () => true, stayDown: true, findShortages, accepts: accept }
   return {
+    look,
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    agents: chosenAgents.map(({ name, address, id: agentId }) => ({
-      name,
-      address,
-      id: agentId,
-      apps: marathonApps.filter(marathonApp => listMovingApps(name).includes(marathonApp.id)),
-      pods: appsAndPods.filter(app => app.kind === 'pod' && listMovingApps(name).includes(app.id)).map(pod => pod.id),
-    })),
-    frameworkId,
-    endingTasks: impactsPerApp.map(formatDrainImpact),
-    losses: impactsPerApp.flatMap(listDrainLosses),
+    agents: chosenAgents,
+    outages: planOutages(look, look.now, { ...question, restartsSingleApps: true }),
     hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
     graceSeconds,
     reason: reason ?? null,

@@ -55,7 +55,7 @@ export async function planNodeRestart(
   flags: NodeRestartFlags,
   userName: string,
 ): Promise<DcosPlan> {
-  if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, userName)
+  if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service)
   const reason = getRestartReason(flags)
   const selectedNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
@@ -74,7 +74,7 @@ export async function planNodeRestart(
   )
   await assertNoRejectedAgent(ctx, inactiveAgentNames)
   await assertAllRegistered(ctx, selectedNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
-  const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
+  const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, flags)
   const mastersWithLeads = chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
     ...(await discoverRolloutSettings(ctx, agents)),
@@ -157,7 +157,6 @@ async function planRestartServiceOnNode(
   ctx: ClusterContext,
   flags: NodeSelection & TaskLossFlags,
   service: NodeService,
-  operatorName: string,
 ): Promise<DcosPlan> {
   const reason = flags.reason ?? 'it hangs'
   const [node, ...extraSelectedNodes] = await resolveNodeSelection(ctx, flags)
@@ -174,7 +173,7 @@ async function planRestartServiceOnNode(
     service,
     reason,
     timing: getGateTimeouts(ctx.file).cluster,
-    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, operatorName) : undefined,
+    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, flags) : undefined,
   })
 }
 
@@ -183,10 +182,13 @@ async function planLossOnHungAgent(
   ctx: ClusterContext,
   node: NodeName,
   flags: TaskLossFlags,
-  userName: string,
 ): Promise<RestartServiceOptions['loss']> {
   const agents = await discoverAgents(ctx).catch(() => undefined)
   if (!agents) return 'unknown'
   if ((await explainNoAnswer(ctx, node, 'agent')) === undefined) return undefined
-  return planTaskLoss(ctx, { stopped: agents.filter(({ name }) => name === node), reinstalls: false }, flags, userName)
+  return planTaskLoss(
+    ctx,
+    { stopped: agents.filter(({ name }) => name === node), reinstalls: false, isHung: true },
+    flags,
+  )
 }

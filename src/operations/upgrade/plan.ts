@@ -52,7 +52,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
   const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
   const isTargetVersion = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
-  const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
+  const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags)
   const [settings, skipped] = await Promise.all([
     discoverRolloutSettings(ctx, facts.agents),
     findAgentsInMaintenance(ctx),

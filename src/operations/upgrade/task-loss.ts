@@ -1,19 +1,18 @@
-// Finds out for a plan which tasks its restarts will end, and whether the operator has accepted that.
+// Finds out for a plan which tasks its restarts will end, and which acceptances that needs.
 
-import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatCount } from '../../base/text/format.ts'
+import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findEndingTasks, isKept, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
-import { fetchFrameworkTasks } from '../../cluster/discovery/framework-tasks.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverServices } from '../../cluster/discovery/rollout-settings.ts'
+import type { ConsentFlags } from '../../plan/consent.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { isOnlyShown, type PlanFlags } from '../../plan/expected-plan.ts'
 import type { AgentFacts } from '../../plan/facts/facts.ts'
+import { type Outages, planOutages, toTolerance } from '../../plan/facts/outages.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { describeTaskTotals } from '../../plan/facts/task-totals.ts'
 import {
   describeTasks,
   type EndingTask,
@@ -23,12 +22,11 @@ import {
   taskLossRisk,
   toTaskIds,
 } from '../../plan/facts/tasks.ts'
-import { withExtent } from '../../plan/risks.ts'
+import { type KeyNote, listNote } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
 import { type AcceptedRisk, listChecks, type NodeName } from '../../plan/types.ts'
-import { getOpenRisks } from '../restore/risks.ts'
-import type { AcceptRiskFlagValues } from './risks.ts'
 
-export interface TaskLossFlags extends AcceptRiskFlagValues, PlanFlags {
+export interface TaskLossFlags extends ConsentFlags {
   /** The plan that is made again. It accepts the tasks that it named, and the gates ask about others. */
   readonly savedPlan?: DcosPlan | undefined
 }
@@ -36,14 +34,14 @@ export interface TaskLossFlags extends AcceptRiskFlagValues, PlanFlags {
 interface Restarts {
   readonly stopped: readonly Pick<AgentFacts, 'name' | 'id' | 'standing'>[]
   readonly reinstalls: boolean
+  /** It hangs, so its services can't count on it anyway. */
+  readonly isHung?: true
 }
 
-/** @throws DcosctlError REFUSED if tasks would end unaccepted, unless the plan is only shown */
 export async function planTaskLoss(
   ctx: ClusterContext,
-  { stopped: agentsToStop, reinstalls }: Restarts,
+  { stopped: agentsToStop, reinstalls, isHung }: Restarts,
   flags: TaskLossFlags,
-  userName: string,
 ): Promise<{ readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] }> {
   const allTasks = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
   const runningTasksByAgent = Map.groupBy(
@@ -64,52 +62,73 @@ export async function planTaskLoss(
   })
   const ending = endingTasksPerAgent.flat()
   const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
-  const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
-  if (!flags.savedPlan && ending.length > 0 && risks.length === 0) getOpenRisks(ctx).set(taskLossRisk, [])
-  unasked.sort(compareNamesNaturally)
-  const totals = await describeTotals(ctx, ending)
-  return { tasks: { idsByAgent, ending, unasked, totals, ...acceptance }, accepted: risks }
+  const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : acceptAll(ending, flags)
+  const { notes, tolerance } = await planServiceOutages(ctx, isHung ? [] : ending, flags)
+  const doubt =
+    unasked.length > 0 && `may end on ${formatShortList(unasked.sort(compareNamesNaturally))}, which could not be asked`
+  const taskNotes =
+    ending.length > 0 ? [noteEndingTasks(ending, doubt, flags)] : doubt ? [listNote('loss', `Tasks ${doubt}`, [])] : []
+  return {
+    tasks: { idsByAgent, ending, unasked, notes: [...taskNotes, ...notes], tolerance, ...acceptance },
+    accepted: risks,
+  }
 }
 
-async function describeTotals(ctx: ClusterContext, ending: readonly EndingTask[]): Promise<readonly string[]> {
-  if (ending.length === 0) return []
-  const nodeByTask = new Map(ending.map(({ task, node }) => [`${task.framework.id}/${task.id}`, node]))
-  const running = await fetchFrameworkTasks(ctx)
-  return [...describeTaskTotals(running, ({ id, framework }) => nodeByTask.get(`${framework.id}/${id}`)).values()]
+function noteEndingTasks(ending: readonly EndingTask[], doubt: string | false, flags: TaskLossFlags): KeyNote {
+  const description = `${formatCount(ending.length, 'task')} will end`
+  const items = [...describeTasks(ending), ...(doubt ? [`More ${doubt}`] : [])]
+  if (flags.savedPlan) return listNote('loss', description, items)
+  return riskNote({
+    ...{ name: taskLossRisk, alsoCoveredBy: [laterTaskLossRisk], description, items },
+    // The tasks themselves are compared by the gates that name them, since they may move.
+    extent: [...new Set(ending.map(({ task }) => task.framework.name))],
+    ways: [
+      'wait until they have finished',
+      suggest`to accept the end of later tasks of these frameworks too, add:  --accept ${laterTaskLossRisk} --reason '…'`,
+    ],
+  })
+}
+
+async function planServiceOutages(
+  ctx: ClusterContext,
+  ending: readonly EndingTask[],
+  { accept = [], accepted = [] }: TaskLossFlags,
+): Promise<Pick<Outages, 'notes' | 'tolerance'>> {
+  const accepts = [...accept, ...accepted.map(({ what }) => what)]
+  if (ending.length === 0) return { notes: [], tolerance: toTolerance(accepts) }
+  const look = await discoverServices(ctx)
+  const endingIds = new Set(ending.map(({ task }) => task.id))
+  return planOutages(look, look.now, {
+    nodes: [...new Set(ending.map(({ node }) => node))],
+    ends: ({ taskId }) => endingIds.has(taskId),
+    findShortages: 'a restart moves no instance',
+    asksOnlyNames: true,
+    accepts,
+  })
 }
 
 type TaskAcceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonly risks: readonly AcceptedRisk[] }
 
-const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
-
-function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operatorName: string): TaskAcceptance {
-  const acceptedRiskNames = riskNames.filter(riskName => flags.accept?.includes(riskName))
-  if (endingTasks.length === 0 || (acceptedRiskNames.length === 0 && isOnlyShown(flags)))
-    return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
-  if (acceptedRiskNames.length === 0)
-    throw refusedError(
-      `${formatCount(endingTasks.length, 'task')} would end: ${describeTasks(endingTasks).join('; ')}.`,
-      suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
-      suggest`or also that of later tasks of these frameworks:  --accept ${laterTaskLossRisk} --reason '…'`,
-    ).withMissingFlags(toAcceptFlag(taskLossRisk))
-  // The tasks themselves are compared by the gates that name them, since they may move.
-  const extent = [...new Set(endingTasks.map(({ task }) => task.framework.name))]
-  const endingTasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
+/** The plan does not run without the acceptance. */
+function acceptAll(ending: readonly EndingTask[], { accept = [] }: TaskLossFlags): TaskAcceptance {
+  const byNode = [...Map.groupBy(ending, ({ node }) => node)]
   return {
-    risks: acceptedRiskNames.map(riskName =>
-      withExtent({ what: riskName, by: operatorName, reason: flags.reason ?? '' }, { extent }),
-    ),
-    accepted: new Map([...endingTasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
-    acceptedFrameworks: acceptedRiskNames.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
+    risks: [],
+    accepted: new Map(byNode.map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
+    acceptedFrameworks: accept.includes(laterTaskLossRisk) ? listFrameworkIds(ending) : [],
   }
 }
 
 function readAcceptance(savedPlan: DcosPlan): TaskAcceptance {
-  const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what)).map(risk => ({ losses: [], ...risk }))
-  const taskSurviveChecks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
+  const risks = savedPlan.accepted
+    .filter(({ what }) => what === taskLossRisk || what === laterTaskLossRisk)
+    .map(risk => ({ losses: [], ...risk }))
+  const restarts = (risks.length > 0 ? listChecks(savedPlan) : []).flatMap(check =>
+    check.ask === 'may-go-down' && check.restart ? { node: check.node, ...check.restart } : [],
+  )
   return {
     risks,
-    accepted: new Map(taskSurviveChecks.map(({ node, accepted }) => [node, accepted])),
-    acceptedFrameworks: taskSurviveChecks[0]?.acceptedFrameworks ?? [],
+    accepted: new Map(restarts.map(({ node, accepted }) => [node, accepted])),
+    acceptedFrameworks: restarts[0]?.acceptedFrameworks ?? [],
   }
 }

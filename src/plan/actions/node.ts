@@ -8,6 +8,7 @@ import {
   diskPathOrDockerIdSchema,
   mesosIdSchema,
   nodeNameSchema,
+  sanitizeServiceName,
   sha256Schema,
   singleLineSchema,
   versionSchema,
@@ -45,6 +46,21 @@ const diskLimits = z.strictObject({ packages: count, containers: count, journal:
 export type DiskPruneLimits = Immutable<z.infer<typeof diskLimits>>
 
 const agent = { node: nodeNameSchema, id: mesosIdSchema }
+
+const serviceNames = z.array(
+  z.string().refine(name => name === sanitizeServiceName(name), 'is not the name of a service'),
+)
+
+/** What the operator has accepted for the services on agents. */
+export const toleranceSchema = z.strictObject({
+  /** With `app-outage:NAME`. */
+  named: serviceNames.exactOptional(),
+  /** With a bare `app-outage` or `task-loss`. */
+  covered: serviceNames.exactOptional(),
+  /** An app with one instance and no volume may start again elsewhere, unasked. */
+  restartsSingleApps: z.literal(true).exactOptional(),
+})
+export type Tolerance = Immutable<z.infer<typeof toleranceSchema>>
 
 /** Lists the items, biggest first: `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`. */
 function describeItems({
@@ -91,6 +107,13 @@ export const nodeActionSchemas = [
     describe: action =>
       action.grace === null ? [] : [`tasks get at most ${formatDuration(action.grace)} to end by themselves`],
   }),
+  /**
+   * Deactivates an agent, and has Marathon replace the instances on it that their apps can't spare at once. Each
+   * replacement gets `within` seconds to serve.
+   */
+  declareAction('move-instances', { ...agent, within: z.number(), every: z.number() }),
+  /** Activates an agent, unless its drain has begun. */
+  declareAction('reopen-agent', { ...agent }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */
   declareAction('deactivate-agent', {
     ...agent,

@@ -51,6 +51,9 @@ type Placed = Pick<WatchedTask, 'service' | 'isApp' | 'node' | 'holds'>
 /** A new app counts once it has served so long, and a task that ends by itself sooner has crashed. */
 export const steadySeconds = 300
 
+export const isCrash = ({ outcome, isApp, startedAt, changedAt }: SeenTask): boolean =>
+  (outcome === 'failed' || (outcome === 'finished' && isApp === true)) && changedAt - startedAt < steadySeconds
+
 /** Older versions of Marathon back off for up to an hour (maxLaunchDelaySeconds). */
 export const crashMemorySeconds = 3600
 
@@ -60,6 +63,13 @@ export const getServiceKey = ({ service, isApp }: Pick<WatchedTask, 'service' | 
 
 /** A task with a volume can be replaced only on its node, and any other anywhere. */
 const getPlace = (task: Placed): string => `${task.holds === 'volume' ? task.node : ''} ${getServiceKey(task)}`
+
+/** It can't start on another agent. Marathon moves a task that has only its agent's static reservation. */
+export const isPinned = ({ isApp, holds }: WatchedTask): boolean => (isApp ? holds === 'volume' : holds !== undefined)
+
+/** Returns the keys of the services with a crash that no later task has outlasted. */
+export const listCrashingServices = ({ crashes }: RunMemory): ReadonlySet<string> =>
+  new Set(crashes.keys().map(place => place.slice(place.indexOf(' ') + 1)))
 
 const nameLoss = (name: string, acceptedLosses = 0): string =>
   acceptedLosses > 0 ? `${name} (loss ${acceptedLosses + 1})` : name
@@ -149,19 +159,19 @@ export function followTasks(
 
 /** Excuses an app's ended task if it never ran, is not wanted, or was a young one of an app that is new or crashing. */
 export function createExcuseTest(
-  { tasks, apps, crashes }: RunMemory,
+  ledger: RunMemory,
   { instancesByApp }: TaskSnapshot,
   { isIgnored }: Pick<LedgerRules, 'isIgnored'>,
 ) {
-  const watched = Map.groupBy(tasks.values(), getServiceKey)
+  const watched = Map.groupBy(ledger.tasks.values(), getServiceKey)
+  const crashing = listCrashingServices(ledger)
   return (task: Pick<SeenTask, 'service' | 'isApp'> & Pick<TaskRecord, 'startedAt' | 'changedAt'>): boolean => {
     const { service, isApp, changedAt = 0, startedAt } = task
     if (!isApp) return false
     if (startedAt === undefined) return true
     const wanted = isIgnored(service) ? 0 : (instancesByApp.get(service) ?? 0)
     const isYoung = changedAt - startedAt < steadySeconds
-    const isOnTrial =
-      apps.get(service) !== 'present' || [...crashes.keys()].some(place => place.endsWith(` ${getServiceKey(task)}`))
+    const isOnTrial = ledger.apps.get(service) !== 'present' || crashing.has(getServiceKey(task))
     return wanted === 0 || (isYoung && isOnTrial && (watched.get(getServiceKey(task))?.length ?? 0) < wanted)
   }
 }
@@ -251,11 +261,9 @@ function followCrashes(before: RunMemory['crashes'], { now, tasks }: TaskSnapsho
   const crashes = new Map(before)
   const hasLasted = ({ outcome, startedAt, changedAt }: SeenTask): boolean =>
     (outcome === 'running' ? now : changedAt) - startedAt >= steadySeconds
-  for (const task of tasks) {
-    const hasEndedByItself = task.outcome === 'failed' || (task.outcome === 'finished' && task.isApp)
-    if (hasEndedByItself && !hasLasted(task) && (task.isApp || task.holds))
+  for (const task of tasks)
+    if (isCrash(task) && (task.isApp || task.holds))
       crashes.set(getPlace(task), Math.max(task.changedAt, crashes.get(getPlace(task)) ?? 0))
-  }
   for (const task of crashes.size > 0 ? tasks : [])
     if (hasLasted(task) && task.startedAt >= (crashes.get(getPlace(task)) ?? now)) crashes.delete(getPlace(task))
   return new Map([...crashes].filter(([, crashedAt]) => now - crashedAt < crashMemorySeconds))

@@ -1,8 +1,10 @@
 // What a restart of its agent does to a task, and what has become of a task afterwards.
 import { formatShortList } from '../../base/text/format.ts'
+import type { Tolerance } from '../actions/node.ts'
 import type { TaskIds } from '../checks.ts'
+import type { KeyNote } from '../notes.ts'
 import type { NodeName } from '../types.ts'
-import { sanitizeName } from '../values.ts'
+import { sanitizeName, sanitizeServiceName } from '../values.ts'
 
 /** The names for `--accept`: of the tasks that the plan names, and of those that their frameworks start later. */
 export const taskLossRisk = 'task-loss'
@@ -87,8 +89,9 @@ export interface TaskFacts {
   readonly ending: readonly EndingTask[]
   /** The agents that could not be asked whether their tasks would end. */
   readonly unasked?: readonly NodeName[]
-  /** A text for each framework that loses tasks. */
-  readonly totals?: readonly string[]
+  /** What the plan says of those, and of their services. */
+  readonly notes?: readonly KeyNote[]
+  readonly tolerance?: Tolerance
   /** The tasks that may end, by the name of their agent. */
   readonly accepted: ReadonlyMap<NodeName, TaskIds>
   readonly acceptedFrameworks: readonly string[]
@@ -114,5 +117,7 @@ export const listFrameworkIds = (endingTasks: readonly EndingTask[]): string[] =
 export const describeTasks = (endingTasks: readonly EndingTask[]): readonly string[] =>
   [...Map.groupBy(endingTasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(sameCause => {
     const names = formatShortList(sameCause.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
-    return sameCause.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
+    return sameCause
+      .slice(0, 1)
+      .map(({ task, reason }) => `${sanitizeServiceName(task.framework.name)}: ${names} (${reason})`)
   })

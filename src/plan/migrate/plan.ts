@@ -1,6 +1,7 @@
 // Gives the JSON of an older plan today's fields, before it is validated.
 import { z } from 'zod'
 import { isObject } from '../../base/same-json.ts'
+import { sanitizeServiceName } from '../values.ts'
 import { addOmissionKinds } from './omissions.ts'
 import { parseSuggestionText } from './suggestion.ts'
 
@@ -64,11 +65,47 @@ function mergeNotes(plan: Fields): unknown {
 }
 
 /** To rename a check or one of its fields, add a row. */
-const checkMigrations = new Map<unknown, (check: Fields) => Fields>([
-  ['apps-no-worse', ({ baseline: _, ...check }) => check],
-  ['can-lose-tasks', ({ baseline: _, isAfterCommand: _isAfterCommand, ...check }) => check],
+const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fields>([
+  // Up to 0.9.0, each command had gates of its own before and after an agent's tasks ended.
+  ['apps-no-worse', ({ node }, id) => ({ ask: id.startsWith('after/') ? 'tasks-return' : 'may-go-down', node })],
+  ['tasks-survive', ({ ask: _, node, ...restart }) => ({ ask: 'may-go-down', node, restart })],
+  [
+    'can-lose-tasks',
+    ({ node, id, accepted, staysDrained, isActivated }) =>
+      withoutUndefined({
+        ask: 'may-go-down',
+        node,
+        id,
+        endsAll: true,
+        named: z.array(z.string().transform(sanitizeServiceName)).safeParse(accepted).data,
+        staysDrained,
+        isActivated,
+      }),
+  ],
+  ['can-drain', migrateCanDrain],
+  ['as-before', migrateAsBefore],
+  ['apps-spread', () => ({ ask: 'apps-settled', apps: [], pods: [] })],
   ['member-can-stop', ({ ifDown, ...check }) => (ifDown === undefined ? check : { ...check, mayBeDown: true })],
 ])
+
+const withoutUndefined = (fields: Fields): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
+
+const agentsSchema = z.array(z.object({ node: z.string() }))
+
+/** In the turn of one agent, it also counted the tasks. The plan's preflight still asks Mesos. */
+function migrateCanDrain({ countsTasks, ...check }: Fields): Fields {
+  const [agent] = agentsSchema.safeParse(check.agents).data ?? []
+  return countsTasks && agent
+    ? { ask: 'may-go-down', node: agent.node, endsAll: true, restartsSingleApps: true }
+    : check
+}
+
+function migrateAsBefore({ followsScaling, ...check }: Fields, gateId: string): Fields {
+  const [agent] = z.object({ agents: agentsSchema }).safeParse(check.baseline).data?.agents ?? []
+  const isOfOneTurn = followsScaling || gateId.endsWith('/apps-elsewhere')
+  return isOfOneTurn && agent ? { ask: 'tasks-return', node: agent.node } : check
+}
 
 const keysWithParts = ['parts', 'lanes', 'soakGate'] as const
 
@@ -77,7 +114,7 @@ function migrateParts(part: unknown): unknown {
   if (!isObject(part)) return part
   const { check, action } = part
   if (isObject(action)) return action.do === 'take-backup' ? { ...part, action: addOmissionKinds(action) } : part
-  if (isObject(check)) return { ...part, check: checkMigrations.get(check.ask)?.(check) ?? check }
+  if (isObject(check)) return { ...part, check: checkMigrations.get(check.ask)?.(check, String(part.id)) ?? check }
   const inner = keysWithParts.filter(key => key in part).map(key => [key, migrateParts(part[key])])
   return { ...part, ...Object.fromEntries(inner) }
 }

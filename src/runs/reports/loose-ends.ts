@@ -83,7 +83,8 @@ async function findDeactivatedNodes(
   { plan, steps }: RunState,
 ): Promise<readonly NodeName[] | undefined> {
   const hasDrained = listSteps(plan).some(
-    ({ id, action }) => action.do === 'drain-agent' && steps.get(id)?.is !== 'not-started',
+    ({ id, action }) =>
+      (action.do === 'drain-agent' || action.do === 'deactivate-agent') && steps.get(id)?.is !== 'not-started',
   )
   if (!hasDrained) return []
   try {

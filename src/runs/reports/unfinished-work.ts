@@ -13,7 +13,7 @@ import { isVoter } from '../../plan/facts/server-list.ts'
 import { formatAcceptFlags } from '../../plan/format-accepted.ts'
 import { endNewerTasksRisk } from '../../plan/risks.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { isAccepted, listTopLevelSteps, type NodeName } from '../../plan/types.ts'
+import { isAccepted, listOwnSteps, listTopLevelSteps, type NodeName } from '../../plan/types.ts'
 import { listNodesOutOfService } from '../rollout/outcome.ts'
 
 export interface UnfinishedWork {
@@ -68,7 +68,7 @@ function describeUnlistedServers({ plan, steps }: RunState): readonly Unfinished
 }
 
 function findStepByAction({ plan, steps: stepStates }: RunState, actionName: Action['do']) {
-  const matchingStep = listTopLevelSteps(plan).find(planStep => planStep.action.do === actionName)
+  const matchingStep = listOwnSteps(plan).find(planStep => planStep.action.do === actionName)
   const stepStatus = matchingStep && stepStates.get(matchingStep.id)?.is
   return {
     action: actionSchema.safeParse(matchingStep?.action).data,

@@ -12,13 +12,14 @@ import { nameAbsentAgent } from '../../cluster/gates/agents-registered.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import { sanitizeName } from '../../plan/values.ts'
-import { readLedger } from './ledger.ts'
+import { getServiceKey, isPinned } from '../../plan/facts/task-ledger.ts'
+import { sanitizeServiceName } from '../../plan/values.ts'
+import { type LedgerView, readLedger } from './ledger.ts'
 import { noRun } from './progress.ts'
-import { isPinned, judgeMissingTasks } from './task-gates.ts'
+import { judgeMissingTasks } from './task-gates.ts'
 
 export const asBeforeCheck: GateCheck<'as-before'> = async (
-  { baseline, followsScaling, idsMayChange },
+  { baseline, spreadApps = [], idsMayChange },
   ctx,
   _signal,
   _again,
@@ -55,19 +56,17 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
     worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })
   const appsVerdict = judgeMissingTasks(view, wanted)
   if (worse.length === 0 && appsVerdict.well) {
-    // A gate that follows scaling is that of one agent, and the end of the run has one more.
-    const warning = followsScaling
-      ? undefined
-      : await warnOfAbsentSchedulers(ctx).catch(
-          error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
-        )
+    const warning = await warnOfAbsentSchedulers(ctx).catch(
+      error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
+    )
     const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
-    const unseenIds = (idsMayChange && !followsScaling ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
+    const unseenIds = (idsMayChange ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
       const id = currentAgentIdByNode.get(node) ?? plannedId
       return id === (run.newIds?.get(node) ?? plannedId) ? [] : { node, id }
     })
     const warnings = omitFalse(
       warning ?? false,
+      warnOfGatheredApps(view, spreadApps),
       unseenIds.length > 0 &&
         `new ids that no turn has seen, so these may be other machines: ${formatShortList(unseenIds.map(({ node }) => node))}`,
     ).join('; ')
@@ -84,11 +83,25 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
   return mergeFailures([verdict, appsVerdict], wanted) ?? verdict
 }
 
+/** Marathon fills the first offer that it gets, and moves nothing back. */
+function warnOfGatheredApps({ snapshot }: LedgerView, spreadApps: readonly string[]): string | false {
+  const gathered = spreadApps.flatMap(service => {
+    const { instances = [] } = snapshot.services.get(getServiceKey({ service, isApp: true })) ?? {}
+    const [node, otherNode] = new Set(instances.map(instance => instance.node))
+    return instances.length > 1 && !otherNode ? `all ${instances.length} instances of ${service} run on ${node}` : []
+  })
+  return (
+    gathered.length > 0 && `${formatShortList(gathered, '; ')}. The constraint hostname:GROUP_BY keeps an app spread`
+  )
+}
+
 /** Some schedulers never find a new leader. Their tasks run on, but nobody replaces one that ends. */
 async function warnOfAbsentSchedulers(ctx: ClusterContext): Promise<string | undefined> {
   const tasks = await fetchMesosTasks(await getMesosLeaderClient(ctx))
   const names = new Set(
-    tasks.flatMap(({ framework, hasEnded }) => (hasEnded || framework.connected ? [] : sanitizeName(framework.name))),
+    tasks.flatMap(({ framework, hasEnded }) =>
+      hasEnded || framework.connected ? [] : sanitizeServiceName(framework.name),
+    ),
   )
   if (names.size === 0) return undefined
   return `the scheduler of ${formatShortList([...names])} is not connected to Mesos. Restart it, if it does not find the leading master by itself`

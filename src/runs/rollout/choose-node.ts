@@ -8,14 +8,13 @@ import { formatRunningStep, runningStepsSuggestion } from '../../cluster/discove
 import { findUndrainedUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../../cluster/gates/agent-absence.ts'
 import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../../engine/ports.ts'
-import { createConflictFinder } from '../../operations/maintain/gates.ts'
 import type { Action } from '../../plan/actions.ts'
 import type { Check } from '../../plan/checks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { mapNodesToZones } from '../../plan/facts/zones.ts'
-import type { NodeName, RollingPart } from '../../plan/types.ts'
-import { readLedger } from './ledger.ts'
-import { noRun } from './progress.ts'
+import { listLaneSteps, type NodeName, type RollingPart } from '../../plan/types.ts'
+import { createConflictFinder } from './conflicts.ts'
+import { hasDrainBegun, noRun } from './progress.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
   switch (rollingPart.order) {
@@ -55,7 +54,11 @@ async function chooseAgentInOrder(
   // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
   const nodesInMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
   const drainedAgent = allAgents.find(
-    agent => isAgentDeactivated(agent) && nodesInMaintenance.includes(agent.name) && candidates.includes(agent.name),
+    agent =>
+      isAgentDeactivated(agent) &&
+      nodesInMaintenance.includes(agent.name) &&
+      candidates.includes(agent.name) &&
+      (agent.standing !== 'deactivated' || hasDrainBegun(run, agent.name)),
   )
   if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
@@ -127,9 +130,8 @@ async function pickAgent(
   const candidateInMaintenance = candidates.find(candidate => nodesInMaintenance.includes(candidate))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
   const nodeToResume = underWay.length === 0 ? candidateInMaintenance : undefined
-  const listLacking = async () => (await readLedger(ctx, run, { concerns: ({ isApp }) => isApp === true })).missing
   const busyNodes = nodeToResume ? [] : takenDownNodes
-  const findTaskConflict = await createConflictFinder(ctx, rollingPart.lanes, busyNodes, listLacking)
+  const findTaskConflict = await createConflictFinder(ctx, run, rollingPart.lanes, busyNodes)
   const zoneByNode = mapNodesToZones(rollingPart)
   const currentZone = zoneByNode.get(underWay[0] ?? candidateInMaintenance ?? candidates[0] ?? '')
   const sameZoneCandidates = candidates.filter(candidate => zoneByNode.get(candidate) === currentZone)
@@ -150,7 +152,7 @@ async function pickAgent(
 }
 
 const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, stepActionName: Action['do']): boolean =>
-  firstLane?.parts.some(part => part.kind === 'step' && part.action.do === stepActionName) ?? false
+  firstLane !== undefined && listLaneSteps(firstLane).some(({ action }) => action.do === stepActionName)
 
 const isMaintenance = (rollingPart: RollingPart<Action, Check>): boolean =>
   hasStep(rollingPart, 'run-command') || hasStep(rollingPart, 'reboot-node')

@@ -1,6 +1,7 @@
 // Keeps a run's ledger of what must run up to date, for all gates about tasks and apps.
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getLedgerSettings } from '../../cluster/discovery/ledger-settings.ts'
@@ -9,12 +10,14 @@ import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery
 import type { GateRunInfo } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { followServices, type RecordRules } from '../../plan/facts/service-records.ts'
 import { followTasks, getServiceKey, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, listMemoryChanges, type RunMemory, type WatchedTask } from '../../plan/memory.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { sanitizeName } from '../../plan/values.ts'
-import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+import { sanitizeServiceName } from '../../plan/values.ts'
+import { getRolloutProgress, hasLastStepFinished, noRun, type RolloutProgress } from './progress.ts'
 
 interface Followed extends ReturnType<typeof followTasks> {
   readonly snapshot: ClusterSnapshot
@@ -42,6 +45,8 @@ interface Tracker {
   latest?: Promise<Followed>
   saved?: Promise<Followed>
 }
+
+export const waitSuggestion = suggest`wait for the missing tasks, or repair them; or go on without them:  ${gateOverrideCommandTemplate}`
 
 const getTrackers = oncePerContext(() => new Map<object, Tracker>())
 
@@ -85,13 +90,26 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
         isExcused,
         ...(ends && { ends }),
       })
-      const changes = listMemoryChanges(memory, followed.ledger)
+      const services = followServices(before, { ...newest.snapshot, ...followed }, getRecordRules(run, now))
+      const ledger = { ...followed.ledger, services }
+      const changes = listMemoryChanges(memory, ledger)
       if (Object.keys(changes).length > 0) await run.remember?.(changes)
-      return { ...newest, ...followed }
+      return { ...newest, ...followed, ledger }
     })
     return tracker.saved
   })
   return toView(await tracker.latest)
+}
+
+function getRecordRules(run: GateRunInfo, { touchedNodes, nodesOut }: RolloutProgress): RecordRules {
+  const apps = (run.plan as DcosPlan | undefined)?.watched?.apps ?? []
+  return {
+    stableVersions: new Map(
+      apps.flatMap(({ id, stableVersion }) => (stableVersion === undefined ? [] : [[id, stableVersion]])),
+    ),
+    getStage: node => (touchedNodes.has(node) ? (nodesOut.includes(node) ? 'working' : 'finished') : 'untouched'),
+    isBack: node => hasLastStepFinished(run, node),
+  }
 }
 
 /** Begins with what the plan has counted. Without a plan, nothing is excused. */
@@ -132,7 +150,7 @@ export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'mi
   const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks =>
     tasks.slice(0, 1).map(({ service, isApp }) => {
       if (!isApp)
-        return `${sanitizeName(service)} lacks ${formatCount(tasks.length, 'task')}${listNodes(tasks, ' that ran on')}`
+        return `${sanitizeServiceName(service)} lacks ${formatCount(tasks.length, 'task')}${listNodes(tasks, ' that ran on')}`
       const { ended = [], cutOff = [], unhealthy } = Object.groupBy(tasks, getCause)
       // Marathon only counts the results of its own health checks, so their agents are not known.
       const causes = [

@@ -4,15 +4,15 @@ import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wasFoundInPlace } from '../../engine/needless-hooks.ts'
 import type { RunState } from '../../engine/state.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
-import { type Lane, listTopLevelSteps, type NodeName, type Step } from '../../plan/types.ts'
+import { type Lane, listLaneSteps, listOwnSteps, type NodeName, type Step } from '../../plan/types.ts'
+import { hasDrainBegun } from './progress.ts'
 
 const listLanes = ({ plan, dropped }: RunState): readonly Lane[] =>
   listRollouts(plan).flatMap(({ lanes }) => lanes.filter(({ node }) => !dropped.has(node)))
-
-const listLaneSteps = ({ parts }: Lane): readonly Step[] => parts.filter(part => part.kind === 'step')
 
 export interface HostChange {
   readonly node: NodeName
@@ -35,6 +35,39 @@ export const formatHostChanges = (hostChanges: readonly HostChange[]): readonly 
       `${formatShortList(collapseNameRanges(hostsWithSameChanges.map(({ node }) => node).toSorted(compareNamesNaturally)))}: ${rebootAndChangesText}.`,
   )
 
+export interface ServiceOutcome {
+  readonly name: string
+  /** The fewest instances that the run has seen serving, and of how many. */
+  readonly lowest?: number
+  readonly of?: number
+  readonly crashes: number
+}
+
+/** Lists the services that have lacked instances, or were stable and have crashed. */
+export const listServiceOutcomes = ({ memory }: RunState): readonly ServiceOutcome[] =>
+  [...memory.services.values()]
+    .map(({ name, lowest, onFinished = 0, onUntouched = 0 }) => ({
+      name,
+      ...(lowest && { lowest: lowest[0], of: lowest[1] }),
+      crashes: onFinished + onUntouched,
+    }))
+    .filter(outcome => 'lowest' in outcome || outcome.crashes > 0)
+    .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+
+/** Those with the same numbers share a line, and crashes come first. */
+export function formatServiceOutcomes(outcomes: readonly ServiceOutcome[]): readonly string[] {
+  const describe = ({ lowest, of, crashes }: ServiceOutcome): string =>
+    omitFalse(
+      lowest !== undefined && `Down to ${lowest} of ${of}`,
+      crashes > 0 && `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`,
+    ).join(', ')
+  const groups = Map.groupBy(
+    outcomes.toSorted((a, b) => b.crashes - a.crashes),
+    describe,
+  )
+  return [...groups].map(([numbers, group]) => `${numbers}: ${group.map(({ name }) => name).join(', ')}.`)
+}
+
 /**
  * Lists the agents that are still drained, and the nodes whose second hook has not run.
  * @param deactivatedNodes as Mesos has them now. Undefined if it does not answer.
@@ -53,7 +86,7 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
       )
       .map(({ node }) => node)
   const allLanes = listRollouts(runState.plan).flatMap(({ lanes }) => lanes)
-  const ownSteps = listTopLevelSteps(runState.plan)
+  const ownSteps = listOwnSteps(runState.plan)
   const laneOfReinstall = ownSteps.flatMap(({ action }) =>
     action.do === 'drain-agent' && 'node' in action ? { node: String(action.node), parts: ownSteps } : [],
   )
@@ -62,6 +95,17 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   ).filter(node => deactivatedNodes?.includes(node) ?? true)
+  // A drain of several agents deactivates all of them first.
+  const neverDrainedNodes = ownSteps.flatMap(step => {
+    const node = step.action.do === 'deactivate-agent' && 'node' in step.action ? String(step.action.node) : ''
+    const isWaiting = allLanes.some(lane => lane.node === node && !hasDrainBegun(runState, node))
+    return isWaiting &&
+      hasStepBegun(step) &&
+      !wasFoundInPlace(runState, step) &&
+      deactivatedNodes?.includes(node) !== false
+      ? node
+      : []
+  })
   // Also a node that is gone, since another machine may have its address and its place in a load balancer.
   const nodesAwaitingAfterHook = listNodesTakenOut(
     allLanes,
@@ -74,6 +118,14 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
           {
             state: `${deactivatedNodes ? 'Still drained' : 'Mesos does not say whether these are still drained'}: ${formatShortList(stillDrainedNodes)}.`,
             suggestion: suggest`give them work again once they are well:  dcosctl node activate ${stillDrainedNodes}`,
+          },
+        ]
+      : []),
+    ...(neverDrainedNodes.length > 0
+      ? [
+          {
+            state: `Deactivated, and not drained: ${formatShortList(neverDrainedNodes)}.`,
+            suggestion: suggest`give them work again:  dcosctl node activate ${neverDrainedNodes}`,
           },
         ]
       : []),

@@ -6,7 +6,7 @@ import { listAgentsInPlan } from '../../plan/baselines.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { listTopLevelSteps, type NodeName } from '../../plan/types.ts'
+import { listLaneSteps, listOwnSteps, listTopLevelSteps, type NodeName, type Step } from '../../plan/types.ts'
 
 export interface RolloutProgress {
   readonly repairsNodes: boolean
@@ -22,6 +22,8 @@ export interface RolloutProgress {
   readonly nodesOut: readonly NodeName[]
   /** The canaries, and the most recently finished agents. */
   readonly watchedAgents: readonly NodeName[]
+  /** The canaries are done, and the others wait. */
+  readonly isSoaking: boolean
   /** Set once no agent is left to work on. */
   readonly finishedAgents?: FinishedAgents
 }
@@ -48,8 +50,9 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
         : []
     }),
   )
-  const reinstalledNodes = listTopLevelSteps(dcosPlan).flatMap(({ id, action }) =>
-    (action.do === 'drain-agent' || action.do === 'install-node') && steps.get(id)?.is !== 'not-started'
+  const reinstalledNodes = listOwnSteps(dcosPlan).flatMap(({ id, action }) =>
+    (action.do === 'move-instances' || action.do === 'drain-agent' || action.do === 'install-node') &&
+    steps.get(id)?.is !== 'not-started'
       ? action.node
       : [],
   )
@@ -84,6 +87,31 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
       ...new Set([...begunLanes.flatMap(({ is, node }) => (is === 'finished' ? [] : node)), ...reinstalledNodes]),
     ],
     watchedAgents: [...new Set([...watchedAgents, ...reinstalledAgents])].filter(node => !dropped.has(node)),
+    isSoaking:
+      !finishedAgents &&
+      rollouts.some(({ soakGate, state }) => soakGate && state?.changedNodes.length && !state.hasSoaked),
     ...(finishedAgents && { finishedAgents }),
   }
+}
+
+/** Returns the steps of a node's lane, or else those of the plan that are about it. */
+function listNodeSteps({ plan }: GateRunInfo, node: NodeName): readonly Step[] {
+  const dcosPlan = { stages: [], ...plan } as DcosPlan
+  const lane = listRollouts(dcosPlan)
+    .map(({ lanes }) => lanes.find(each => each.node === node))
+    .find(Boolean)
+  return (lane ? listLaneSteps(lane) : listOwnSteps(dcosPlan)).filter(
+    ({ action }) => 'node' in action && action.node === node,
+  )
+}
+
+export const hasDrainBegun = (run: GateRunInfo, node: NodeName): boolean =>
+  listNodeSteps(run, node).some(
+    ({ id, action }) => action.do === 'drain-agent' && run.steps?.get(id)?.is !== 'not-started',
+  )
+
+/** True once only gates and hooks are left of a node's lane. */
+export function hasLastStepFinished(run: GateRunInfo, node: NodeName): boolean {
+  const last = listNodeSteps(run, node).findLast(({ isHook }) => !isHook)
+  return last !== undefined && run.steps?.get(last.id)?.is === 'finished'
 }

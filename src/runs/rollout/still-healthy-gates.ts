@@ -20,6 +20,7 @@ import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
 import { checkJobs } from './jobs-gate.ts'
 import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+import { recordSoak } from './soak.ts'
 import { checkTasksAndApps } from './task-gates.ts'
 
 interface Question extends RolloutProgress {
@@ -156,9 +157,13 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   memory.hasFailed = failure !== undefined
   if (failure) return failure
   const warning = [...new Set(verdicts.flatMap(verdict => verdict.warning ?? []))].join('; ')
+  const isSoak = node === undefined && question.isSoaking
+  const onCanaries = isSoak ? await recordSoak(ctx, run, question.watchedAgents).catch(() => []) : []
   return {
     well: true,
-    saw: verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost',
+    saw: [verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost', onCanaries]
+      .flat()
+      .join('; '),
     wanted,
     ...(warning && { warning }),
   }

@@ -10,8 +10,10 @@ import {
 import { runChecksWithDiagnosis } from '../../../src/health/checklist/name-causes.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
+import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { planForgetAgent } from '../../../src/operations/nodes/plan-forget.ts'
 import { planNodeReinstall } from '../../../src/operations/nodes/reinstall/plan.ts'
+import { applyConsent } from '../../../src/plan/consent.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
 import { createValidatedResolveStepEvent, journalOperatorDecision } from '../../../src/runs/record-decision.ts'
@@ -47,7 +49,9 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
   const { reason = '' } = flags
   const quiet = { quiet: true, until: flags.until && parseWindowEnd(flags.until, Date.now()) }
   const strategy = getRolloutStrategy(ctx)
-  const start = async (plan: DcosPlan) => ({ report: buildRunReport(await startRun(ctx, plan, quiet)) })
+  const start = async (plan: DcosPlan) => ({
+    report: buildRunReport(await startRun(ctx, applyConsent(plan, flags, 'ann'), quiet)),
+  })
   const latest = () => loadRun(ctx.file.cluster.name, undefined)
   const decide = async (decision: Parameters<typeof journalOperatorDecision>[1]) => {
     await journalOperatorDecision(await latest(), decision)
@@ -72,6 +76,8 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
     }
     case 'node reinstall':
       return start(await planNodeReinstall(ctx, target, flags, 'ann'))
+    case 'node drain':
+      return start(await planNodeDrain(ctx, { ...flags, names: positionals.slice(2) }))
     case 'agent forget':
       return start(await planForgetAgent(ctx, target, flags))
     case 'run resume': {

@@ -64,16 +64,16 @@ test('a check may vanish only if it follows tasks', () => {
 })
 
 describe('outages of apps', () => {
-  const losing = (accepted: readonly string[], mustServe: readonly string[] = []) =>
-    planOf({ ask: 'can-lose-tasks', node: 'a1', id: 'S1', accepted, mustServe }, restart)
+  const losing = (covered: readonly string[], named: readonly string[] = []) =>
+    planOf({ ask: 'may-go-down', node: 'a1', covered, named }, restart)
 
-  test('may be fewer, or milder', () => {
-    expect(listDeviations(losing(['/db', '/web']), losing(['/db'], ['/db']))).toEqual([])
+  test('may be fewer', () => {
+    expect(listDeviations(losing(['/web'], ['/db']), losing([], ['/db']))).toEqual([])
   })
 
-  test('may not be more, or worse', () => {
-    expect(listDeviations(losing(['/db'], ['/db']), losing(['/db', '/web']))).toEqual([
-      '/db keeps serving in the plan, and would stop now',
+  test('may not be more', () => {
+    expect(listDeviations(losing([]), losing(['/web'], ['/db']))).toEqual([
+      'the outage of /db is not in the plan',
       'the outage of /web is not in the plan',
     ])
   })
@@ -126,10 +126,9 @@ describe('tasks that end', () => {
     planOf(
       ...Object.entries(idsByNode).map(
         ([node, ids]): Check => ({
-          ask: 'tasks-survive',
+          ask: 'may-go-down',
           node,
-          accepted: [{ framework: 'F1', ids }],
-          acceptedFrameworks,
+          restart: { accepted: [{ framework: 'F1', ids }], acceptedFrameworks },
         }),
       ),
       restart,

@@ -94,8 +94,7 @@ test('no agent goes down before its next start, the apps and its tasks were chec
     )
     expect(before).toMatchObject([
       { kind: 'gate', check: { ask: 'attributes-kept', node } },
-      { kind: 'gate', check: { ask: 'apps-no-worse', node } },
-      { kind: 'gate', check: { ask: 'tasks-survive', node } },
+      { kind: 'gate', check: { ask: 'may-go-down', node, restart: {} } },
       { kind: 'gate', check: { ask: 'healthy-before-turn', node } },
       { kind: 'gate', guardsRollout: true, check: { ask: 'still-healthy', node } },
     ])

@@ -1,65 +1,16 @@
 // Which apps a rollout waits for while people scale, deploy and delete them, and some crash.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listUnapproved } from '../../../src/plan/expected-plan.ts'
 import { buildRunReport, formatRunDetails } from '../../../src/runs/reports/format-run.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
+import { withConsent } from '../../utils/consent.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
-import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
 import { firstList, noteTexts } from '../../utils/plan-notes.ts'
+import { appsGate, cluster, pass } from './busy-cluster.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2027-01-04T12:00:00Z') }))
 afterEach(() => void vi.useRealTimers())
-
-const now = () => Date.now() / 1000
-const pass = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000)
-
-/** /web has run on a1, a2 and a3 for a day. */
-function cluster(upgrade = {}) {
-  const fake = fakeContext({ agents: 4, file: { upgrade } })
-  const tasks: FakeTask[] = []
-  fake.marathon.apps = []
-  fake.frameworks.push({ id: '68f22737-0001', name: 'marathon', roles: [], connected: true, tasks })
-  const getApp = (id: string) => fake.marathon.apps.find(app => app.id === id) ?? expect.unreachable()
-  const toPrefix = (id: string) => `${id.slice(1).replaceAll('/', '_')}.`
-  function start(id: string, node: string, more: Partial<FakeTask> = {}, ageSeconds = 0) {
-    const instance = `instance-${String(tasks.length).padStart(8, '0')}-0000-1000-8000-000000000000`
-    const statuses = [{ state: 'TASK_RUNNING', timestamp: now() - ageSeconds }]
-    const slave_id = fake.agent(node).id
-    tasks.push({ id: `${toPrefix(id)}${instance}._app.1`, slave_id, state: 'TASK_RUNNING', statuses, ...more })
-    getApp(id).tasksRunning++
-  }
-  function add(id: string, nodes: readonly string[], more: Partial<FakeTask> = {}, ageSeconds = 86_400) {
-    fake.marathon.apps.push({ id, instances: nodes.length, tasksRunning: 0, tasksUnhealthy: 0 })
-    for (const node of nodes) start(id, node, more, ageSeconds)
-  }
-  function end(id: string, node: string, state = 'TASK_FAILED') {
-    const isThere = (task: FakeTask) => task.slave_id === fake.agent(node).id && task.state === 'TASK_RUNNING'
-    const task = tasks.find(task => task.id.startsWith(toPrefix(id)) && isThere(task)) ?? expect.unreachable()
-    Object.assign(task, { state, statuses: [...(task.statuses ?? []), { state, timestamp: now() }] })
-    getApp(id).tasksRunning--
-    return task
-  }
-  const remove = (...ids: readonly string[]) => {
-    fake.marathon.apps = fake.marathon.apps.filter(({ id }) => !ids.includes(id))
-  }
-  const plan = () =>
-    getRolloutStrategy(fake.ctx).planRestart(
-      { ...fake.ctx, cache: new Map() },
-      { names: [], masters: true, agents: true, reason: 'test' },
-      'ann',
-    )
-  async function begin() {
-    const run = fakeRun(fake, await plan())
-    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
-    return { ...run, beforeMaster: () => run.ask('masters/m3/still-healthy'), beforeAgent: () => run.ask(appsGate) }
-  }
-  add('/web', ['a1', 'a2', 'a3'])
-  return { fake, tasks, getApp, add, start, end, remove, plan, begin }
-}
-
-const appsGate = 'agents/a4/apps-no-worse'
 
 describe('a task that a restart would end, or that Mesos has lost', () => {
   test.each([
@@ -107,7 +58,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     expect(firstList(await plan())).toBeUndefined()
 
     add('/shop', ['a1'], { isDocker: true })
-    await expect(plan()).rejects.toThrow('1 task would end')
+    await expect(withConsent(plan())).rejects.toThrow('1 task will end')
   })
 })
 
@@ -190,7 +141,7 @@ describe('a missing instance', () => {
   test('keeps its own agent from being drained of a second replica', async () => {
     const { fake, add, end } = cluster()
     add('/db', ['a1', 'a1', 'a2', 'a3', 'a4'], { holds: 'volume' })
-    const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
+    const flags = { names: ['a1'], reboot: 'always', reason: 'test', accept: ['app-outage:/db'] } as const
     const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
     end('/db', 'a1')
@@ -198,25 +149,6 @@ describe('a missing instance', () => {
       well: false,
       saw: '/db lacks 1 of 5 (ended on a1)',
     })
-  })
-
-  test.each([
-    [3, true],
-    [2, false],
-  ])('at the time of the plan, with %i of 3 replicas up, lets a drain go ahead: %s', async (count, well) => {
-    const { fake, add, getApp } = cluster()
-    add('/db', ['a1', 'a2', 'a3'].slice(0, count), { holds: 'volume' })
-    const definition = {
-      instances: 3,
-      container: { volumes: [{ persistent: {} }] },
-      upgradeStrategy: { minimumHealthCapacity: 0.5 },
-    }
-    Object.assign(getApp('/db'), definition)
-    const run = fakeRun(fake, await planNodeDrain(fake.ctx, { names: ['a1'] }))
-
-    expect(await run.ask('agents/a1/can-drain')).toMatchObject(
-      well ? { well } : { well, saw: '/db keeps 1 of the 2 healthy instances that it needs' },
-    )
   })
 
   test('is missed on an agent that has disconnected, although Marathon still counts it', async () => {
@@ -235,9 +167,12 @@ test('a replica whose health check has no result in Mesos gives no capacity, alt
   Object.assign(getApp('/db'), { instances: 3, healthChecks: [{}], tasksHealthy: 3, upgradeStrategy })
   const flags = { names: ['a3'], reboot: 'always', reason: 'test' } as const
 
-  await expect(getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann')).rejects.toThrow(
-    '/db keeps 1 of the 2',
-  )
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+
+  expect(await run.ask('agents/a3/can-lose-tasks')).toMatchObject({
+    well: false,
+    saw: '/db loses 1 of 3 instances with a3, lacks 1 already, and can spare 1',
+  })
 })
 
 test('the plan says which agent is the canary if the first one is drained', async () => {

@@ -11,6 +11,7 @@ import { listChecks } from '../../../src/plan/types.ts'
 import { gateChecks } from '../../../src/runs/gates.ts'
 import { askFirstChecks, describePlanReadiness, refuseIfStepsCannotWork } from '../../../src/runs/readiness.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
+import { withConsent } from '../../utils/consent.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 beforeEach(() => void vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined))
@@ -39,13 +40,13 @@ test.each([
   for (const plan of [maintain, drain]) {
     const fake = fakeContext()
     cause(fake)
-    const planned = await plan(fake)
+    const planned = await withConsent(plan(fake), { accept: ['task-loss'], reason: 'r' })
 
     expect((await findBlockers(planned, fake.ctx)).map(({ says }) => says)).toEqual([
       `"Mesos can drain a1" fails: ${problem}`,
     ])
     await expect(refuseIfStepsCannotWork(planned, fake.ctx)).rejects.toMatchObject({ exitCode: 10 })
-    expect(listChecks(planned).filter(({ ask }) => ask === 'can-drain')).toHaveLength(2)
+    expect(listChecks(planned).filter(({ ask }) => ask === 'can-drain')).toHaveLength(3)
     expect(await describePlanReadiness(await plan(fake, 'a2'), fake.ctx)).toBe(
       'Yes, this can start: its first checks pass now.',
     )
@@ -94,7 +95,7 @@ test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
     const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
     const tasks = [{ id: 'job', slave_id: fake.agent('a1').id, state: 'TASK_RUNNING' }]
     fake.frameworks.push({ id: 'F', name: 'batch', roles: [], connected: true, checkpoint: false, tasks })
-    return describePlanReadiness(await plan(fake, flags), fake.ctx)
+    return describePlanReadiness(await withConsent(plan(fake, flags), { reason: 'r', ...flags }), fake.ctx)
   }
 
   await expect(show({})).rejects.toMatchObject({ exitCode: 10 })

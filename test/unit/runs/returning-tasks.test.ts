@@ -128,6 +128,19 @@ describe('after its turn', () => {
     expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
   })
 
+  test('a volume on the executor binds its pod, and a task that joins another pod is no successor', async () => {
+    const { tasks, beforeTurn, afterTurn, end, start } = await maintenance('volume')
+    for (const [index, task] of tasks.entries()) Object.assign(task, { pod: `node-${index}` })
+    await beforeTurn('a1')
+    end('a1')
+    start('a2', { pod: 'node-1' })
+    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
+    end('a2', 'TASK_FINISHED')
+    start('a1', { pod: 'node-0-again' })
+    expect(await afterTurn('a1')).toMatchObject({ well: true })
+    expect(await beforeTurn('a3')).toMatchObject({ well: true })
+  })
+
   test('a replica counts on the new id of its agent', async () => {
     const { fake, beforeTurn, afterTurn, end, start } = await maintenance('volume')
     await beforeTurn('a1')
@@ -144,7 +157,7 @@ describe('after its turn', () => {
     const { fake, run, beforeTurn, end } = await maintenance('reservation')
     const drain = fakeRun(fake, await planNodeDrain(fake.ctx, { names: ['a4'] }))
     await beforeTurn('a4')
-    await drain.ask('agents/a4/can-drain')
+    await drain.ask('agents/a4/can-lose-tasks')
     end('a2', state)
     expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well })
     expect(await drain.ask('agents/a4/tasks-return')).toMatchObject({ well })
@@ -181,12 +194,12 @@ describe('after its turn', () => {
   test('nothing waits for a task that is tied to an agent which stays drained', async () => {
     const { fake, end } = cluster('volume')
     const run = fakeRun(fake, await planNodeDrain(fake.ctx, { names: ['a1', 'a2'] }))
-    await run.ask('agents/a1/can-drain')
+    await run.ask('agents/a1/can-lose-tasks')
     run.begin('a1')
     fake.agent('a1').drain = 'DRAINED'
     end('a1')
     expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
-    expect(await run.ask('agents/a2/can-drain')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ well: true })
   })
 
   test('a gate that is asked again does not forget what has ended already', async () => {
@@ -213,7 +226,7 @@ describe('after its turn', () => {
     const restart = fakeRun(restarted.fake, await restarted.planRestart())
     const drain = fakeRun(drained.fake, await planNodeDrain(drained.fake.ctx, { names: ['a1'] }))
     await restart.ask('agents/a1/tasks-survive')
-    await drain.ask('agents/a1/can-drain')
+    await drain.ask('agents/a1/can-lose-tasks')
     for (const { end } of [restarted, drained]) end('a1')
     for (const run of [restart, drain]) {
       run.begin('a1')
@@ -247,7 +260,12 @@ describe('before its turn', () => {
     fake.agent('a1').drain = 'DRAINED'
     end('a1')
     expect(await run.ask('agents/a2/still-healthy')).toMatchObject({ well: true })
-    expect(await beforeTurn('a2')).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
+    expect(await beforeTurn('a2')).toMatchObject({
+      well: false,
+      saw: expect.stringMatching(
+        /^store lacks 1 task that ran on a1; store loses 1 of 3 tasks with a2, lacks 1 already/,
+      ),
+    })
   })
 
   test.each([
@@ -266,7 +284,7 @@ describe('before its turn', () => {
     await beforeTurn('a1')
     inSync.mockResolvedValue({ well: false, saw: '1 partition not in sync', wanted: '' })
 
-    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'prod_kafka has 1 partition not in sync' })
+    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'prod/kafka has 1 partition not in sync' })
     expect(await beforeTurn('a2')).toMatchObject({ well: false })
     expect(await beforeTurn('a4')).toMatchObject({ well: true })
     expect(inSync.mock.lastCall?.[0].roots).toEqual(['/dcos-service-prod__kafka'])
@@ -309,10 +327,11 @@ describe('a paused run of an older release', () => {
 
 test('the plan tells the total', async () => {
   const planned = await cluster('volume').plan({ plan: true, accept: [] })
-  expect(summaryNotes(planned)).toContainEqual({
-    topic: 'loss',
-    text: 'store loses 3 of 3 tasks, on a1 to a3. They hold volumes.',
-    losses: [],
-  })
+  expect(summaryNotes(planned)).toContainEqual(
+    expect.objectContaining({
+      topic: 'loss',
+      text: 'store loses 1 of 3 tasks with a1; it runs on 2 more agents of the plan. They hold volumes, and stay DOWN until their agent is active again.',
+    }),
+  )
   expect(listChecks(planned).filter(({ ask }) => ask === 'tasks-return')).toHaveLength(4)
 })

@@ -36,7 +36,7 @@ export interface PlacementConstraint {
   readonly value: string | undefined
 }
 
-export const normalizeAppOrPod = ({ kind, id, top }: AppPodOrGroupDefinition): NormalizedAppOrPod =>
+export const normalizeAppOrPod = ({ kind, id, top }: Omit<AppPodOrGroupDefinition, 'group'>): NormalizedAppOrPod =>
   kind === 'app' ? appToWorkload(top, id) : podToWorkload(top, id)
 
 const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isSet

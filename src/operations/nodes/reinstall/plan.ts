@@ -1,7 +1,7 @@
 // Plans `node reinstall`, and refuses if it would not be safe.
 
 import { resolve } from 'node:path'
-import { buildDrainLossNote } from '../../../../runbooks/drain.ts'
+import { listDrainNotes } from '../../../../runbooks/drain.ts'
 import {
   buildReinstallAgentPlan,
   buildReinstallMasterPlan,
@@ -23,12 +23,13 @@ import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverMarathon } from '../../../cluster/discovery/discover.ts'
 import { fetchBasicHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
-import { discoverRolloutSettings } from '../../../cluster/discovery/rollout-settings.ts'
+import { discoverRolloutSettings, discoverServices } from '../../../cluster/discovery/rollout-settings.ts'
 import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
 import { othersAreWellCheck } from '../../../cluster/gates/other-masters-healthy.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { noDeactivationText, type Outages, planOutages } from '../../../plan/facts/outages.ts'
 import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { withExtent } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -97,7 +98,7 @@ export async function planNodeReinstall(
     accepted: acceptedRisks,
     timeouts: getGateTimeouts(ctx.file),
   }
-  if (!isMaster) return planAgentReinstall(ctx, inventory, reinstallOptions, ageIdentityFile)
+  if (!isMaster) return planAgentReinstall(ctx, inventory, reinstallOptions, flags)
   const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !inventory.ownFiles.includes(path))
   const masterLossLines = omitFalse(
     ...reinstallOptions.lossLines,
@@ -196,7 +197,7 @@ async function planAgentReinstall(
   ctx: ClusterContext,
   inventory: NodeDcosInventory,
   reinstallOptions: ReinstallOptions,
-  ageIdentityFile: string | undefined,
+  { identity: ageIdentityFile, accept = [] }: ReinstallFlags,
 ): Promise<DcosPlan> {
   const { node, address } = reinstallOptions.installAction
   const mesosClient = await getMesosLeaderClient(ctx)
@@ -213,7 +214,8 @@ async function planAgentReinstall(
   const isRunning = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
   const canDrain =
     isRunning && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
-  const drainOptions = canDrain ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
+  const drainOptions = canDrain ? await discoverDrainOptions(ctx, { names: [node], accept }) : undefined
+  const undrained = isRunning && !canDrain ? await planUndrainedOutages(ctx, node, accept) : undefined
   const activeId = isRunning && liveAgent.standing === 'active' ? liveAgent.id : undefined
   const lacksId = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
@@ -227,8 +229,6 @@ async function planAgentReinstall(
         (lacksId || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
-        ...(drainOptions?.endingTasks ?? []).map(drainImpactText => `Tasks of ${drainImpactText}.`),
-        drainOptions?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
         !lacksId &&
           !drainOptions &&
           `Tasks that still run there may end: ${isRunning ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
@@ -236,7 +236,7 @@ async function planAgentReinstall(
       ),
       notes: omitFalse<Note>(
         ...reinstallOptions.notes,
-        drainOptions !== undefined && buildDrainLossNote(drainOptions),
+        ...(drainOptions ? listDrainNotes(drainOptions) : (undrained?.notes ?? [])),
         lacksId
           ? changeNote(`${node} gets a new id, and takes tasks at once.`)
           : changeNote(`${node} keeps its id and its persistent volumes.`),
@@ -248,7 +248,13 @@ async function planAgentReinstall(
           `Mesos has lost ${formatCount(hostlessAgentCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
-    { drainOptions, activeId, oldAgentIds: canMarkGone ? oldIds : [] },
+    { drainOptions, undrained: undrained?.tolerance, activeId, oldAgentIds: canMarkGone ? oldIds : [] },
   )
   return oldIds.length === 0 ? plan : withVolumesOfAgent(ctx, plan, node, oldIds)
+}
+
+async function planUndrainedOutages(ctx: ClusterContext, node: NodeName, accepts: readonly string[]): Promise<Outages> {
+  const look = await discoverServices(ctx)
+  const question = { nodes: [node], ends: () => true, findShortages: noDeactivationText, accepts }
+  return planOutages(look, look.now, { ...question, restartsSingleApps: true })
 }

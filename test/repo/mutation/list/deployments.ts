@@ -5,9 +5,9 @@ export const deploymentMutations: readonly Mutation[] = [
   {
     name: 'deployments/dead-agent',
     rule: "A drain's plan does not count on the tasks of a dead agent.",
-    file: 'src/operations/nodes/plan-drain.ts',
-    find: 'mesosTasks.filter(counts)',
-    replace: 'mesosTasks',
+    file: 'src/cluster/discovery/build-services.ts',
+    find: ' && !absentNodes.has(node)',
+    replace: '',
     tests: ['test/unit/operations/nodes/drain.test.ts'],
     testTitle: 'a dead agent',
   },

@@ -41,8 +41,8 @@ export const nextStartMutations: readonly Mutation[] = [
     name: 'next-start/tasks-unasked',
     rule: 'A plan that ends tasks needs an acceptance.',
     file: 'src/operations/upgrade/task-loss.ts',
-    find: 'acceptedRiskNames.length === 0 && isOnlyShown(flags)',
-    replace: 'acceptedRiskNames.length === 0',
+    find: 'if (flags.savedPlan) return listNote',
+    replace: 'if (true) return listNote',
     tests: tasks,
   },
   {

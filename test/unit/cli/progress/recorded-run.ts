@@ -147,7 +147,7 @@ export function upgradeAgents(it: Recording, ...nodes: readonly string[]): void 
   for (const node of nodes) {
     it.laneBegins('agents', node, next)
     it.gate(`agents/${node}/attributes-kept`, 'unchanged')
-    it.gate(`agents/${node}/apps-no-worse`, 'none lacks more tasks')
+    it.gate(`agents/${node}/tasks-survive`, '3 tasks will keep running')
     it.stepBegins(`agents/${node}/upgrade`, `the script runs on ${node}`)
   }
   it.pass(30)

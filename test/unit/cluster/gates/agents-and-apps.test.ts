@@ -223,11 +223,11 @@ describe('no-deployments', () => {
   })
 })
 
-describe('apps-no-worse', () => {
+describe('may-go-down, if no task ends', () => {
   const ask = (change: (fake: FakeContext) => void) => {
     const fake = fakeContext()
     change(fake)
-    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2' })
+    return verdictOf(fake, { ask: 'may-go-down', node: 'a2' })
   }
   const web = (app: Partial<FakeContext['marathon']['apps'][number]>) => (fake: FakeContext) =>
     void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })
@@ -237,7 +237,7 @@ describe('apps-no-worse', () => {
     expect(await ask(web({ tasksRunning: 2 }))).toMatchObject({
       well: false,
       saw: '/web lacks 1 of 3',
-      wanted: 'no app lacks more tasks than before',
+      wanted: 'every service can spare what it loses',
     })
     expect(await ask(web({ tasksUnhealthy: 2 }))).toMatchObject({ well: false })
   })
@@ -247,9 +247,9 @@ describe('apps-no-worse', () => {
     web({ tasksRunning: 1 })(fake)
     const run = fakeRun(fake, await planNodeRestart(fake.ctx, { names: ['a2'], reason: 'test' }, 'ann'))
 
-    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a2/tasks-survive')).toMatchObject({ well: true })
     web({ tasksRunning: 0 })(fake)
-    expect(await run.ask('agents/a2/apps-no-worse')).toMatchObject({
+    expect(await run.ask('agents/a2/tasks-survive')).toMatchObject({
       well: false,
       saw: expect.stringMatching(/^\/web lacks 1 of 3 /),
     })
@@ -268,7 +268,7 @@ describe('apps-no-worse', () => {
       fake.agent('a2').active = false
     })
 
-    expect(verdict).toMatchObject({ well: true, saw: 'not compared: a2 is down and has to come back first' })
+    expect(verdict).toMatchObject({ well: true, saw: 'a2 is down already' })
   })
 })
 

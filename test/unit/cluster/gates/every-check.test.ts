@@ -27,7 +27,7 @@ const every: typeof sampleChecks = {
   ...sampleChecks,
   'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
   'host-changes': { ask: 'host-changes', node: 'a1', before: {} },
-  'can-lose-tasks': { ask: 'can-lose-tasks', node: 'a1', id: '68f22737-S0', accepted: [] },
+  'may-go-down': { ask: 'may-go-down', node: 'a1', id: '68f22737-S0', endsAll: true },
   'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
   'tasks-return': { ask: 'tasks-return', node: 'a1' },
   'machine-registered': {
@@ -36,7 +36,6 @@ const every: typeof sampleChecks = {
     id: '68f22737-S0',
     before: { cpus: 4, mem: 2048, disk: 4096, reserved: [] },
   },
-  'apps-spread': { ask: 'apps-spread', apps: ['/web'] },
   'kafka-in-sync': { ask: 'kafka-in-sync', roots: ['/'] },
   'all-serving': { ask: 'all-serving', masters },
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
@@ -58,13 +57,6 @@ const every: typeof sampleChecks = {
   'attributes-kept': { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: true },
   'masters-can-start': { ask: 'masters-can-start', masters, reinstalls: true },
   'services-can-start': { ask: 'services-can-start', what: 'zookeeper', masters },
-  'tasks-survive': {
-    ask: 'tasks-survive',
-    node: 'a1',
-    target: { version: '2.2.1' },
-    accepted: [],
-    acceptedFrameworks: [],
-  },
   'tasks-kept': {
     ask: 'tasks-kept',
 
@@ -81,7 +73,6 @@ const every: typeof sampleChecks = {
     ask: 'applications-stopped',
     applications: [{ id: 'kafka', name: 'Kafka', roots: ['/'], mayBeUnreadable: false, startCounters: [] }],
   },
-  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1' },
   'as-before': { ask: 'as-before', baseline },
   'restored-data-serves': {
     ask: 'restored-data-serves',
@@ -204,7 +195,7 @@ const askedOverHttp = [
   every['as-before'],
   every['agents-returned'],
   every['marathon-recovered'],
-  every['apps-no-worse'],
+  every['may-go-down'],
 ]
 const answers: readonly (readonly [HttpFault, RegExp])[] = [
   ['401', /401: it requires a login/],

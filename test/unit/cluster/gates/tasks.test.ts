@@ -4,6 +4,7 @@ import { unitStartsScript } from '../../../../src/cluster/next-start/units.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import { planTaskLoss } from '../../../../src/operations/upgrade/task-loss.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
+import { withConsent } from '../../../utils/consent.ts'
 import { executorPid, type FakeStart, settingsFile } from '../../../utils/fake-start.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
 import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
@@ -24,7 +25,9 @@ function clusterWith(tasks: FakeTask[], checkpoint = true): FakeContext {
   return fake
 }
 
-const survive = { ask: 'tasks-survive', node: 'a1', accepted: [], acceptedFrameworks: [] } as const
+const surviveWith = (more: object) =>
+  ({ ask: 'may-go-down', node: 'a1', restart: { accepted: [], acceptedFrameworks: [], ...more } }) as const
+const survive = surviveWith({})
 
 describe('before an agent goes down', () => {
   test('the task of a framework that does not checkpoint holds it up', async () => {
@@ -88,12 +91,12 @@ describe('before an agent goes down', () => {
     fake.node('a1').start.environment.MESOS_RECOVERY_TIMEOUT = '2mins'
 
     expect(await verdictOf(fake, survive)).toMatchObject({ well: true, saw: '1 task will keep running' })
-    expect(await verdictOf(fake, { ...survive, target: { version: '2.2.1' } })).toMatchObject({ well: false })
+    expect(await verdictOf(fake, surviveWith({ target: { version: '2.2.1' } }))).toMatchObject({ well: false })
   })
 
   test('an agent that is upgraded already is not stopped, so its tasks hold nothing up', async () => {
     const ask = (target: { version: string; packages?: string }) =>
-      verdictOf(clusterWith([task('job')], false), { ...survive, target })
+      verdictOf(clusterWith([task('job')], false), surviveWith({ target }))
 
     expect(await ask({ version: '2.1.1' })).toMatchObject({ well: true })
     expect(await ask({ version: '2.1.1', packages: 'ff'.repeat(32) })).toMatchObject({ well: false })
@@ -103,8 +106,8 @@ describe('before an agent goes down', () => {
     const accepted = [{ framework: 'F1', ids: ['job'] }]
     const fake = clusterWith([task('job'), task('later')], false)
 
-    expect((await verdictOf(fake, { ...survive, accepted })).saw).toContain('1 task would end: batch: later on a1')
-    expect(await verdictOf(fake, { ...survive, acceptedFrameworks: ['F1'] })).toMatchObject({ well: true })
+    expect((await verdictOf(fake, surviveWith({ accepted }))).saw).toContain('1 task would end: batch: later on a1')
+    expect(await verdictOf(fake, surviveWith({ acceptedFrameworks: ['F1'] }))).toMatchObject({ well: true })
   })
 
   test('the leader is asked if the agent does not answer, unless the agent is down already', async () => {
@@ -120,23 +123,21 @@ describe('before an agent goes down', () => {
 
 describe('the plan', () => {
   const plan = (fake: FakeContext, flags: object = {}) =>
-    planNodeRestart(fake.ctx, { names: ['a1'], reason: 'r', ...flags }, 'ann')
+    withConsent(planNodeRestart(fake.ctx, { names: ['a1'], reason: 'r', ...flags }, 'ann'), { reason: 'r', ...flags })
   const withJob = () => clusterWith([task('job'), task('elsewhere', { slave_id: '68f22737-S1' })], false)
 
   test('names the tasks that end, and does not run without an acceptance', async () => {
-    const lines = [
-      'batch loses 1 of 2 tasks, on a1. It holds no volume',
-      'batch: job on a1 (the framework does not checkpoint)',
-    ]
+    const lines = ['batch: job on a1 (the framework does not checkpoint)']
 
-    expect(firstList(await plan(withJob(), { plan: true }))).toEqual({
-      topic: 'loss',
-      text: '1 task will end, which needs --accept task-loss',
-      items: lines,
-    })
-    await expect(plan(withJob())).rejects.toThrow(`1 task would end: ${lines[1]}`)
+    expect((await plan(withJob(), { plan: true })).notes.slice(0, 2)).toMatchObject([
+      { topic: 'loss', text: '1 task will end', items: lines, risk: { name: 'task-loss' } },
+      { topic: 'stop', items: ['batch loses 1 of 2 tasks with a1'] },
+    ])
+    await expect(plan(withJob())).rejects.toThrow(`1 task will end:\n- ${lines[0]}`)
     expect(await plan(withJob(), { accept: ['task-loss'] })).toMatchObject({
-      notes: expect.arrayContaining([{ topic: 'loss', text: '1 task will end', items: lines }]),
+      notes: expect.arrayContaining([
+        expect.objectContaining({ topic: 'loss', text: '1 task will end', items: lines }),
+      ]),
       accepted: [{ what: 'task-loss', by: 'ann', reason: 'r' }],
     })
   })
@@ -168,7 +169,7 @@ describe('the plan', () => {
     for (const name of ['m1', 'm2', 'm3']) leaderless.node(name).mesos = 'standby'
     const service = 'agent'
 
-    await expect(plan(hung, { service })).rejects.toThrow('1 task would end: batch: job on a1')
+    await expect(plan(hung, { service })).rejects.toThrow('batch: job on a1')
     expect(firstList(await plan(hung, { service, accept: ['task-loss'] }))?.text).toBe('1 task will end')
     expect(firstList(await plan(withJob(), { service }))).toBeUndefined()
     expect(noteTexts(await plan(leaderless, { service })).at(-1)).toContain("can't tell whether tasks will end")

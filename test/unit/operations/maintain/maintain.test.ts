@@ -18,18 +18,19 @@ import { listLaggingPartitions } from '../../../../src/operations/maintain/kafka
 import type { MaintainFlags } from '../../../../src/operations/maintain/request.ts'
 import { noteMachineState, sameMachineCheck } from '../../../../src/operations/maintain/same-machine-gate.ts'
 import { rebootNodeHandler } from '../../../../src/operations/maintain/steps.ts'
-import { listObstacles, type Workload } from '../../../../src/operations/maintain/workloads.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { offersOverride } from '../../../../src/plan/override.ts'
-import { listChecks } from '../../../../src/plan/types.ts'
+import { flattenPart, listChecks } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
+import { mayGoDownCheck } from '../../../../src/runs/rollout/may-go-down-gate.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
-import { canLoseTasksCheck } from '../../../../src/runs/rollout/task-gates.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { withConsent } from '../../../utils/consent.ts'
 import { printBootFacts } from '../../../utils/fake-node.ts'
+import { fakeRun } from '../../../utils/fake-run.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -67,9 +68,10 @@ function cluster(webNodes: readonly string[] = [], limits = {}, app = {}): FakeC
 
 function clusterWithKafka(): FakeContext {
   const fake = cluster()
+  const tasks = tasksOn(fake, ['a1', 'a2']).map(task => ({ ...task, holds: 'reservation' as const }))
   const labels = { DCOS_COMMONS_API_VERSION: 'v1', DCOS_SERVICE_NAME: 'kafka' }
   fake.marathon.apps.push({ id: '/kafka', instances: 1, tasksRunning: 1, tasksUnhealthy: 0, labels })
-  fake.frameworks.push({ id: 'F', name: 'kafka', roles: [], connected: true, tasks: tasksOn(fake, ['a1', 'a2']) })
+  fake.frameworks.push({ id: 'F', name: 'kafka', roles: [], connected: true, tasks })
   return fake
 }
 
@@ -88,70 +90,13 @@ function rolloutOf({ stages }: DcosPlan) {
 
 const firstLane = (planned: DcosPlan): string | undefined =>
   rolloutOf(planned)
-    .lanes[0]?.parts.map(part => (part.kind === 'step' ? part.action.do : part.kind === 'gate' && part.check.ask))
+    .lanes[0]?.parts.flatMap(flattenPart)
+    .map(part => (part.kind === 'step' ? part.action.do : part.check.ask))
     .join(' ')
-
-describe('what keeps a1 from going down', () => {
-  const web: Workload = {
-    name: '/web',
-    isApp: true,
-    countByAgentId: new Map(['a1', 'a2', 'a3'].map(id => [id, 1])),
-    wantedCount: 3,
-    healthyCount: 3,
-    minHealthyCount: undefined,
-    hasLocalVolume: false,
-  }
-  const single = { countByAgentId: new Map([['a1', 1]]), wantedCount: 1, healthyCount: 1 }
-  const obstacle = (change: Partial<Workload>, busyIds: readonly string[] = [], tolerance = {}, lack = 0) => {
-    const lacking = Array(lack).fill({ service: '/web', difference: 'an instance' })
-    return listObstacles([{ ...web, ...change }], 'a1', busyIds, { accepted: [], ...tolerance }, lacking)[0]?.message
-  }
-
-  test("at Marathon's default, an app loses the instances of one agent at a time", () => {
-    expect(obstacle({}, ['a4'])).toBeUndefined()
-    expect(obstacle({}, ['a2'])).toContain('on another agent')
-    expect(obstacle({ healthyCount: 2 }, [], {}, 1)).toContain('lacks 1 of 3')
-    expect(obstacle({ healthyCount: 2 })).toBeUndefined()
-  })
-
-  test('a lower capacity is used, and kept', () => {
-    expect(obstacle({ minHealthyCount: 1 }, ['a2'])).toBeUndefined()
-    expect(obstacle({ minHealthyCount: 2 }, ['a2'])).toBeDefined()
-    expect(obstacle({ minHealthyCount: 3 })).toContain('keeps 2 of the 3')
-  })
-
-  test('an app with volumes loses the replicas of one agent at a time, whatever its capacity', () => {
-    expect(obstacle({ minHealthyCount: 0, hasLocalVolume: true }, ['a2'])).toContain('on another agent')
-  })
-
-  test('the last instance needs an acceptance, also at a capacity of 0', () => {
-    expect(obstacle({ ...single, minHealthyCount: 0 })).toContain('last healthy instance')
-    expect(obstacle({ ...single, hasLocalVolume: true })).toContain('local volume')
-    expect(obstacle(single, [], { accepted: ['/web'] })).toBeUndefined()
-  })
-
-  test('an accepted loss of capacity does not cover the last instance', () => {
-    const tolerance = { accepted: ['/web'], mustServe: ['/web'] }
-    expect(obstacle({ minHealthyCount: 3 }, [], tolerance)).toBeUndefined()
-    expect(obstacle({ minHealthyCount: 3, countByAgentId: new Map([['a1', 3]]) }, [], tolerance)).toContain(
-      'last healthy',
-    )
-  })
-
-  test('an acceptance covers one agent at a time', () => {
-    expect(obstacle({ minHealthyCount: 3 }, ['a2'], { accepted: ['/web'] })).toContain('on another agent')
-  })
-
-  test('of other frameworks, only an SDK service brings its tasks back', () => {
-    expect(obstacle({ isApp: false })).toContain('loses 1 task')
-    expect(obstacle({ isApp: false, schedulerAppId: '/kafka' })).toBeUndefined()
-    expect(obstacle({ isApp: false, schedulerAppId: '/kafka' }, ['a2'])).toContain('on another agent')
-  })
-})
 
 describe('gates', () => {
   const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
-    canLoseTasksCheck({ ask: 'can-lose-tasks', node, id: agent(node).id, accepted: [] }, ctx, signal)
+    mayGoDownCheck({ ask: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, signal)
 
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
@@ -172,21 +117,21 @@ describe('gates', () => {
   })
 
   test.each([
-    [{ instances: 3, tasksRunning: 3 }, true, true],
-    [undefined, true, true],
-    [{ instances: 3, tasksRunning: 2 }, false, false],
-    [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false, false],
-  ])('after an app of 4 has become %j, a lane passes: %s; the end of the run: %s', async (change, well, atEnd) => {
+    [{ instances: 3, tasksRunning: 3 }, true],
+    [undefined, true],
+    [{ instances: 3, tasksRunning: 2 }, false],
+    [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false],
+  ])('after an app of 4 has become %j, the next agent and the end of the run pass: %s', async (change, well) => {
     const fake = cluster(['a1', 'a2', 'a3', 'a4'])
-    const checks = listChecks(await plan(fake)).filter(check => check.ask === 'as-before')
+    const run = fakeRun(fake, await plan(fake))
     fake.marathon.apps = change ? fake.marathon.apps.map(app => ({ ...app, ...change })) : []
-    const verdicts = await Promise.all(checks.map(check => gateChecks['as-before'](check, fake.ctx, signal)))
-    expect(verdicts.map(verdict => verdict.well)).toEqual([well, well, well, well, atEnd])
+    for (const gate of ['agents/a1/can-lose-tasks', 'after/as-before'])
+      expect(await run.ask(gate)).toMatchObject({ well })
   })
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
-    const check = { ask: 'can-lose-tasks', node: 'a1', id: 'old-S9', accepted: [] } as const
-    expect(await canLoseTasksCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
+    const check = { ask: 'may-go-down', node: 'a1', id: 'old-S9', endsAll: true } as const
+    expect(await mayGoDownCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
       well: false,
       differences: [expect.stringContaining('/web')],
     })
@@ -206,26 +151,36 @@ describe('gates', () => {
 
   test('the end of a run names an app whose instances have gathered on one agent', async () => {
     const fake = cluster(['a1', 'a2'])
-    const check = listChecks(await plan(fake)).find(check => check.ask === 'apps-spread') ?? expect.unreachable()
-    expect(await gateChecks['apps-spread'](check, fake.ctx, signal)).not.toHaveProperty('warning')
+    const check = listChecks(await plan(fake)).find(check => check.ask === 'as-before') ?? expect.unreachable()
+    expect(await gateChecks['as-before'](check, fake.ctx, signal)).not.toHaveProperty('warning')
     for (const framework of fake.frameworks) framework.tasks = tasksOn(fake, ['a1', 'a1'])
-    expect((await gateChecks['apps-spread'](check, fake.ctx, signal)).warning).toContain(
+    expect((await gateChecks['as-before'](check, fake.ctx, signal)).warning).toContain(
       'all 2 instances of /web run on a1',
     )
   })
 
-  test.each([[['a2']], [['a1', 'a2']]])('instances on disconnected agents are no reserve: %s', async nodes => {
+  test('instances on disconnected agents are no reserve, and such an agent has nothing to lose', async () => {
     const fake = cluster(['a1', 'a2'], {}, { upgradeStrategy: { minimumHealthCapacity: 0.5 } })
-    for (const node of nodes) fake.agent(node).active = false
+    fake.agent('a2').active = false
     expect(await canLose(fake)).toMatchObject({ well: false })
+    expect(await canLose(fake, 'a2')).toMatchObject({ well: true })
   })
 
   test("an agent with a task of an SDK service waits for the service's plans", async () => {
     vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
     const fake = clusterWithKafka()
-    expect(await canLose(fake)).toMatchObject({ well: false, saw: 'in /kafka, it recovers' })
+    expect(await canLose(fake)).toMatchObject({ well: false, saw: 'in kafka, it recovers' })
     expect(await canLose(fake, 'a3')).toMatchObject({ well: true })
-    expect(firstLane(await plan(fake))).toMatch(/activate-agent .*plans-complete/)
+  })
+
+  test('so does the end of its turn', async () => {
+    const plans = vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: true, saw: '', wanted: '' })
+    const fake = clusterWithKafka()
+    const run = fakeRun(fake, await plan(fake))
+    await run.ask('agents/a1/can-lose-tasks')
+    plans.mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: false, saw: 'in kafka, it recovers' })
+    expect(await run.ask('agents/a3/tasks-return')).toMatchObject({ well: true })
   })
 
   test('the override of an app does not hide an SDK service that recovers', async () => {
@@ -234,7 +189,7 @@ describe('gates', () => {
     fake.frameworks.push({ id: 'G', name: 'batch', roles: [], connected: true, tasks: tasksOn(fake, ['a1']) })
     expect(await canLose(fake)).toMatchObject({
       well: false,
-      differences: [expect.stringContaining('batch'), expect.stringContaining('/kafka')],
+      differences: [expect.stringContaining('batch'), expect.stringContaining('in kafka')],
     })
   })
 
@@ -250,8 +205,8 @@ describe('gates', () => {
   ])('an agent whose state has changed since the plan does not begin: %s, %s', async (deactivated, finding) => {
     const fake = cluster()
     fake.agent('a1').deactivated = deactivated
-    const check = listChecks(await plan(fake)).find(check => check.ask === 'can-lose-tasks') ?? expect.unreachable()
-    const ask = (isRetry = false) => canLoseTasksCheck(check, fake.ctx, signal, isRetry)
+    const check = listChecks(await plan(fake)).find(check => check.ask === 'may-go-down') ?? expect.unreachable()
+    const ask = (isRetry = false) => mayGoDownCheck(check, fake.ctx, signal, isRetry)
     expect(await ask()).toMatchObject({ well: true })
 
     fake.agent('a1').deactivated = !deactivated
@@ -366,7 +321,7 @@ describe('gates', () => {
 describe('the plan', () => {
   test('drains first, and checks the host between the command and the reboot', async () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
-      /can-lose-tasks can-drain healthy-before-turn still-healthy drain-agent agent-standing healthy-before-turn still-healthy run-command docker-supported .*survives-reboot .*healthy-before-turn still-healthy reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
+      /may-go-down can-drain healthy-before-turn still-healthy move-instances may-go-down can-drain healthy-before-turn still-healthy drain-agent reopen-agent agent-standing healthy-before-turn still-healthy run-command docker-supported .*survives-reboot .*healthy-before-turn still-healthy reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
     )
   })
 
@@ -393,7 +348,7 @@ describe('the plan', () => {
   test('with --keep-tasks, drains nothing, compares the tasks, and refuses a reboot', async () => {
     const flags = { command: 'true', keepsTasks: true }
     const lane = firstLane(await plan(cluster(['a1']), { ...flags, reboot: 'never' }))
-    expect(lane).toMatch(/apps-no-worse healthy-before-turn still-healthy run-command .*tasks-kept/)
+    expect(lane).toMatch(/may-go-down healthy-before-turn still-healthy run-command .*tasks-kept/)
     expect(lane).not.toMatch(/drain|activate|reboot/)
     await expect(plan(cluster(), { ...flags, reboot: 'if-needed' })).rejects.toThrow("--keep-tasks can't be used")
   })
@@ -409,17 +364,6 @@ describe('the plan', () => {
       await expect(plan(fake, { accept: ['app-outage'] })).rejects.toThrow('a1 is deactivated')
       await expect(plan(fake, { command: 'true', reboot: 'never', keepsTasks: true })).resolves.toBeDefined()
     }
-  })
-
-  test('of two agents, the second gets all instances of an app, and an acceptance covers that', async () => {
-    const fake = cluster(['a1', 'a2'])
-    fake.agents.splice(2)
-    await expect(plan(fake, { agents: false, names: ['a1'] })).resolves.toBeDefined()
-    await expect(plan(fake)).rejects.toThrow('With a2, /web loses its last healthy instance')
-    const checks = listChecks(await plan(fake, { accept: ['app-outage'] }))
-    const check = checks.findLast(check => check.ask === 'can-lose-tasks') ?? expect.unreachable()
-    for (const framework of fake.frameworks) framework.tasks = tasksOn(fake, ['a2', 'a2'])
-    expect(await canLoseTasksCheck(check, fake.ctx, signal)).toMatchObject({ well: true })
   })
 
   test('without a reboot, too, asks after the command whether the agent can start', async () => {
@@ -452,8 +396,8 @@ describe('the plan', () => {
     fake.node('m1').mesosVersion = '1.8.2'
     const planned = await plan(fake, { command: 'true' })
     expect(firstLane(planned)).not.toMatch(/drain|activate/)
-    expect(firstLane(planned)).toContain('can-lose-tasks healthy-before-turn still-healthy reboot-node')
-    expect(noteTexts(planned).join()).toContain('ends the tasks on that agent: /web')
+    expect(firstLane(planned)).toContain('may-go-down healthy-before-turn still-healthy reboot-node')
+    expect(noteTexts(planned).join()).toContain('ends the tasks on that agent')
   })
 
   test('does not activate an agent that somebody had deactivated', async () => {
@@ -498,8 +442,9 @@ describe('the plan', () => {
   })
 
   test('needs an acceptance for the outage of an app', async () => {
-    await expect(plan(cluster(['a2']))).rejects.toThrow('With a2, /web loses its last healthy instance')
-    expect((await plan(cluster(['a2']), { accept: ['app-outage'] })).accepted).toMatchObject([{ what: 'app-outage' }])
+    await expect(withConsent(plan(cluster(['a2'])))).rejects.toThrow('/web loses its only instance with a2')
+    const flags = { accept: ['app-outage'], reason: 'test' }
+    expect((await withConsent(plan(cluster(['a2']), flags), flags)).accepted).toMatchObject([{ what: 'app-outage' }])
   })
 
   test('refuses the control host, a shared host, and one that has no sign for if-needed', async () => {
@@ -530,12 +475,12 @@ describe('the next agent', () => {
   test('shares no app with one that is at work', async () => {
     const next = await chooserOf(cluster(['a1', 'a2']))
     expect(await next(['a2', 'a3'], { underWay: ['a1'] })).toBe('a3')
-    expect(await next(['a2'], { underWay: ['a1'] })).toContain('/web is losing tasks')
+    expect(await next(['a2'], { underWay: ['a1'] })).toContain('/web also runs on a1')
   })
 
   test('shares no app with one that has failed, whose tasks Mesos may list although it is off', async () => {
     const next = await chooserOf(cluster(['a1', 'a2']))
-    expect(await next(['a2'], { begun: ['a1'] })).toContain('/web is losing tasks')
+    expect(await next(['a2'], { begun: ['a1'] })).toContain('/web also runs on a1')
     expect(await next(['a1', 'a2'], { begun: ['a1', 'a2'] })).toBe('a1')
   })
 
@@ -546,10 +491,16 @@ describe('the next agent', () => {
   })
 
   test('shares no SDK service with one whose tasks have ended', async () => {
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: true, saw: '', wanted: '' })
     const fake = clusterWithKafka()
-    const next = await chooserOf(fake)
-    for (const framework of fake.frameworks) framework.tasks = []
-    expect(await next(['a2'], { underWay: ['a1'] })).toContain('/kafka has to recover first')
+    const planned = await plan(fake)
+    const run = fakeRun(fake, planned)
+    await run.ask('agents/a1/can-lose-tasks')
+    fake.frameworks.at(-1).tasks.shift()
+    const lanes = { candidates: ['a2'], underWay: ['a1'], run: run.state }
+    expect(await chooseNextNode(rolloutOf(planned), lanes, fake.ctx)).toEqual({
+      wait: 'a2 waits, since kafka also runs on a1',
+    })
   })
 
   test('shares no framework whose volumes are newer than the plan', async () => {
@@ -557,7 +508,7 @@ describe('the next agent', () => {
     const next = await chooserOf(fake)
     const tasks = tasksOn(fake, ['a1', 'a2']).map(task => ({ ...task, holds: 'volume' as const }))
     fake.frameworks.push({ id: 'F', name: 'store', roles: [], connected: true, tasks })
-    expect(await next(['a2'], { underWay: ['a1'] })).toContain('store has to recover first')
+    expect(await next(['a2'], { underWay: ['a1'] })).toContain('store also runs on a1')
   })
 
   test('waits for one that this run has left drained, which itself may always go on', async () => {

@@ -4,12 +4,8 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { activateAgentHandler, drainAgentHandler } from '../../../../src/operations/nodes/drain-agent.ts'
-import {
-  assessDrainImpact,
-  type DrainImpact,
-  formatDrainImpact,
-} from '../../../../src/operations/nodes/drain-impact.ts'
 import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
+import { listMissingAcceptances } from '../../../../src/plan/consent.ts'
 import { listDeviations } from '../../../../src/plan/expected-plan.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
@@ -35,6 +31,8 @@ function withTasks(...moreAppsOnA1: readonly string[]): FakeContext {
     { ...kafka, tasks: [on(0, `broker-0__${uuid(4)}`), on(1, `broker-1__${uuid(5)}`)] },
   )
   fake.marathon.apps.push({ id: '/shop/queue', instances: 1, tasksRunning: 1, tasksUnhealthy: 0 })
+  for (const app of moreAppsOnA1.filter(id => id !== 'web'))
+    fake.marathon.apps.push({ id: `/${app}`, instances: 1, tasksRunning: 1, tasksUnhealthy: 0 })
   fake.marathon.definitions.push({ id: '/web', instances: 3 }, { id: '/shop/queue', instances: 1 })
   return fake
 }
@@ -46,23 +44,26 @@ describe('the plan', () => {
     const onA3 = fake.frameworks.flatMap(({ tasks }) => tasks).filter(task => task.slave_id.endsWith('S2'))
     for (const task of onA3) task.state = 'TASK_STAGING'
 
+    for (const task of onA3) Object.assign(task, { statuses: [{ state: 'TASK_STARTING', timestamp: 1 }] })
+
     const plan = await planNodeDrain(fake.ctx, { names: ['a1'] })
 
-    expect(checkAndFormatPlan(plan)).toMatch(/\/web: its only instance. DOWN.*kafka: its only task. DOWN/s)
+    expect(checkAndFormatPlan(plan)).toContain('/web loses its last healthy instance with a1')
+    expect(listMissingAcceptances(plan)).toContain('app-outage:/web')
   })
 
-  test('first says what ends, the most dangerous on top, and how many keep running', async () => {
+  test('first says what each service loses', async () => {
     const plan = await planNodeDrain(withTasks().ctx, { names: ['a1'], grace: '5m', reason: 'new disks' })
 
     expect(checkAndFormatPlan(plan)).toMatchInlineSnapshot(`
       "Drain a1 of orchard
       Cluster orchard, id aa11bb22-0000-4000-8000-00000000cafe
 
-      Lost      These tasks on a1 end:
-                - /shop/queue: its only instance. DOWN until it runs elsewhere
-                - /web: 1 of 3 instances; 2 keep running
-                - kafka: 1 of 2 tasks; 1 keeps running
-                Tasks that start there before the drain begins end too.
+      Lost      kafka loses 1 of 2 tasks with a1.
+      Stops     Tasks end:
+                - /shop/queue loses its only instance with a1. DOWN until it runs
+                  elsewhere
+                - /web loses 1 of 3 instances with a1
       Way back  Mesos can't cancel a drain. The agents get no tasks until you activate
                 them.
 
@@ -75,11 +76,15 @@ describe('the plan', () => {
       2. Drain the agents, one at a time
          1 node: a1
          Steps for a1:
+           ? Apps and services can do without a1 (waits up to 10 min)
+           ? Mesos can drain a1 (waits up to 2 min)
+           > Deactivate a1, and move what its apps can't spare at once
+           ? Apps and services can do without a1 (waits up to 10 min)
            ? Mesos can drain a1 (waits up to 2 min)
            > Drain a1
                tasks get at most 5 min to end by themselves
+           > Activate a1 again, if its drain could not begin
            ? Every task on a1 has ended (waits up to 15 min)
-           ? Its apps run elsewhere (waits up to 10 min)
            ? Tasks that must return are back (waits up to 10 min)
 
       Notes
@@ -101,68 +106,6 @@ describe('the plan', () => {
 
     expect(stages.map(({ id }) => id)).toEqual(['preflight', 'deactivate', 'drain'])
     expect(stages[2]?.parts[0]).toMatchObject({ kind: 'rolling', atMost: 1, lanes: [{ node: 'a1' }, { node: 'a2' }] })
-  })
-
-  test('knows apps that can run nowhere else, and those that need more than is left', () => {
-    const task = (agent: string, digit: number, app: string) => ({
-      id: `${app}.${uuid(digit)}`,
-      agent,
-      hasEnded: false,
-      framework: { id: 'F', name: 'marathon', connected: true },
-    })
-    const app = (id: string, definition: object) => ({
-      kind: 'app' as const,
-      id,
-      dependsOn: [],
-      definition: { id, instances: 2, ...definition },
-    })
-    const upgradeStrategy = { minimumHealthCapacity: 0.6 }
-
-    const details = assessDrainImpact([{ name: 'a1', id: 'S0' }], {
-      tasks: [
-        task('S0', 1, 'db'),
-        task('S1', 2, 'db'),
-        task('S0', 3, 'pay'),
-        task('S1', 4, 'pay'),
-        task('S1', 5, 'web'),
-      ],
-      apps: [
-        app('/db', { container: { volumes: [{ hostPath: '/x' }, { persistent: { size: 9 } }] } }),
-        app('/pay', { container: { volumes: [{ hostPath: '/x' }] }, upgradeStrategy }),
-      ],
-      marathon: 'F',
-    })
-
-    expect(details).toMatchObject([
-      { name: '/db', isBound: true, total: 2, atLeast: 0 },
-      { name: '/pay', isBound: false, total: 2, atLeast: 2 },
-    ])
-  })
-
-  const ending: DrainImpact = {
-    name: '/db',
-    kind: 'app',
-    on: [{ node: 'a1', count: 1 }],
-    total: 4,
-    isBound: false,
-    atLeast: 0,
-  }
-  test.each<[string, Partial<DrainImpact>]>([
-    ['/db: 1 of 4 instances; 3 keep running', {}],
-    ['/db: 1 of 4 instances. DOWN until you activate the agent: its data is there', { isBound: true }],
-    ['/db: 1 of 4 instances; 3 keep running, FEWER than the 4 it wants', { atLeast: 4 }],
-    ['/db: its only instance. DOWN until it runs elsewhere', { total: 1 }],
-    [
-      '/db: 3 of 4 instances (2 on a1, 1 on a2); 2 keep running',
-      {
-        on: [
-          { node: 'a1', count: 2 },
-          { node: 'a2', count: 1 },
-        ],
-      },
-    ],
-  ])('says %s', (said, more) => {
-    expect(formatDrainImpact({ ...ending, ...more })).toBe(said)
   })
 })
 

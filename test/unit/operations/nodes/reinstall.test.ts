@@ -13,6 +13,7 @@ import { extractTlsFiles } from '../../../../src/operations/nodes/reinstall/exhi
 import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/install-node.ts'
 import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { listActions } from '../../../../src/plan/types.ts'
 import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
 import { holdToExpectedPlan } from '../../../../src/runs/saved-plan.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
@@ -58,7 +59,7 @@ function cluster(changes: Changes = {}, size: Size = {}): FakeContext {
 const planOf = async ({ ctx }: FakeContext, node: string, flags: ReinstallFlags = {}) =>
   parsePlan(await planNodeReinstall(ctx, node, flags, 'operator'))
 const partsOf = ({ stages }: DcosPlan) => stages.flatMap(({ parts }) => parts)
-const stepsOf = (plan: DcosPlan) => partsOf(plan).flatMap(part => (part.kind === 'step' ? [part.action.do] : []))
+const stepsOf = (plan: DcosPlan) => listActions(plan).map(action => action.do)
 
 describe('the plan', () => {
   test('of a wiped master names the settings that only the others have', async () => {
@@ -100,9 +101,12 @@ describe('the plan', () => {
     await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped agent.txt')
   })
 
-  const drain = ['drain-agent', 'deactivate-agent', 'install-node']
+  const [drain, install] = [
+    ['move-instances', 'drain-agent'],
+    ['deactivate-agent', 'install-node'],
+  ]
   test.each<[string, Changes, readonly string[]]>([
-    ['runs', {}, [...drain, 'activate-agent']],
+    ['runs', {}, [...drain, 'reopen-agent', ...install, 'activate-agent']],
     ['is down', { a1: { units: [] } }, ['install-node']],
     ['is too old to be drained', { m1: { mesosVersion: '1.8.2' } }, ['install-node']],
     ['is too old to be forgotten', { a1: wiped, m1: { mesosVersion: '1.4.4' } }, ['install-node']],
@@ -130,7 +134,7 @@ describe('the plan', () => {
 
     const plan = await planOf(fake, 'a1')
 
-    expect(stepsOf(plan)).toEqual(drain)
+    expect(stepsOf(plan)).toEqual([...drain, ...install])
     expect(noteTexts(plan).at(-1)).toContain('dcosctl node activate a1')
   })
 })

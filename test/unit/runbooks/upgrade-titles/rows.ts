@@ -450,8 +450,8 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     noAnswer('systemd prints nothing on a3', 'systemd', onScript('a3', unitStartsScript, printsNothing)),
     onlyWarns('the agent on a3 is down', 'a3', set('a3', { flags: undefined, units: [] }), disconnect('a3')),
   ],
-  'agents/a3/apps-no-worse': appsAsBefore,
   'agents/a3/tasks-survive': [
+    ...appsAsBefore,
     isFalse('a framework keeps no checkpoints', 'batch', ({ frameworks }) =>
       Object.assign(frameworks[2] ?? {}, { checkpoint: false }),
     ),

@@ -1,0 +1,62 @@
+// Keeps agents from going down together if a service can't spare both.
+
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { fetchRoom } from '../../operations/nodes/find-room.ts'
+import type { Action } from '../../plan/actions.ts'
+import type { Check } from '../../plan/checks.ts'
+import { createTurnJudge, getServiceName, listExcess } from '../../plan/facts/may-go-down.ts'
+import type { Service } from '../../plan/facts/services.ts'
+import { type Lane, listLaneSteps, type NodeName } from '../../plan/types.ts'
+import { readLedger } from './ledger.ts'
+import { hasLastStepFinished } from './progress.ts'
+
+/** A restart that may end some tasks is taken to end all. */
+const endsTasks = ({ parts }: Lane<Action, Check>): boolean =>
+  parts.some(part => {
+    if (part.kind !== 'gate' || part.check.ask !== 'may-go-down') return false
+    const { endsAll, restart: { accepted = [], acceptedFrameworks = [] } = {} } = part.check
+    return endsAll ?? accepted.length + acceptedFrameworks.length > 0
+  })
+
+const movesInstances = (lane: Lane<Action, Check>): boolean =>
+  listLaneSteps(lane).some(({ action }) => action.do === 'move-instances')
+
+/**
+ * Returns a function that says why an agent must wait for the other busy ones. What would keep it waiting without
+ * them is left to its gate, which can be overridden.
+ */
+export async function createConflictFinder(
+  ctx: ClusterContext,
+  run: GateRunInfo,
+  lanes: readonly Lane<Action, Check>[],
+  busyNodes: readonly NodeName[],
+): Promise<(node: NodeName) => string | undefined> {
+  if (busyNodes.length === 0) return () => undefined
+  const ending = new Set(lanes.filter(endsTasks).map(({ node }) => node))
+  const view = await readLedger(ctx, run, { concerns: () => true, maxAgeMs: ending.size > 0 ? 0 : maxSharedAgeMs })
+  const judge = createTurnJudge({ ...view, services: view.snapshot.services })
+  const busy = busyNodes.map(node => [node, ending.has(node) && !hasLastStepFinished(run, node)] as const)
+  const going = busy.flatMap(([node, isEnding]) => (isEnding ? node : []))
+  const listMoves = (node: NodeName) =>
+    judge({ nodes: [node], ends: () => true }).flatMap(impact => {
+      const instances = listExcess(impact)
+      return instances.length > 0 ? { service: impact.service, instances } : []
+    })
+  const findShortages = lanes.slice(0, 1).some(movesInstances) ? await fetchRoom(ctx) : undefined
+  const findCrampedApp = (node: NodeName): Service | undefined => {
+    const nodes = [...new Set([node, ...going])]
+    const shortages = findShortages?.(nodes.flatMap(listMoves), nodes)
+    return nodes.length > 1 ? shortages?.keys().next().value : undefined
+  }
+  return node => {
+    const others = new Map(busy.filter(([other]) => other !== node))
+    for (const { service, sharedWith, awaited } of judge({ nodes: [node], ends: () => ending.has(node), others })) {
+      if (sharedWith) return `${getServiceName(service)} also runs on ${sharedWith}`
+      if (awaited.some(task => others.has(task.node))) return `${getServiceName(service)} has to recover first`
+    }
+    const cramped = findCrampedApp(node)
+    return cramped && `${getServiceName(cramped)} needs room to move`
+  }
+}

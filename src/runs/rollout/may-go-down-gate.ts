@@ -1,0 +1,144 @@
+// The gate that says whether an agent may go down now, for every command that takes one down.
+
+import { formatShortList } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { isAwaitingReregistration, type MesosAgent } from '../../clients/mesos/agents.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
+import { fetchAgents, findAgentOnMachine } from '../../cluster/discovery/mesos-leader.ts'
+import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { checkTasksSurvive } from '../../cluster/gates/tasks.ts'
+import type { GateRunInfo } from '../../engine/ports.ts'
+import { fetchRoom } from '../../operations/nodes/find-room.ts'
+import type { Check } from '../../plan/checks.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import { createTurnJudge, getServiceName, type Impact, isTolerated, listExcess } from '../../plan/facts/may-go-down.ts'
+import { describeImpact, type Shortage } from '../../plan/facts/outages.ts'
+import type { Service } from '../../plan/facts/services.ts'
+import { isPinned, type MissingTask, type SeenTask } from '../../plan/facts/task-ledger.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { type LedgerView, readLedger } from './ledger.ts'
+import { getRolloutProgress, hasDrainBegun, noRun } from './progress.ts'
+import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
+import { judgeMissingTasks } from './task-gates.ts'
+
+type MayGoDown = Extract<Check, { ask: 'may-go-down' }>
+
+const wanted = 'every service can spare what it loses'
+
+export const mayGoDownCheck: GateCheck<'may-go-down'> = async (check, ctx, signal, isRetry, run = noRun) => {
+  const { node, restart } = check
+  const survival = restart && (await checkTasksSurvive(ctx, node, restart))
+  if (survival && restart.isRehearsal) return survival.verdict
+  // Before the tasks are listed, since the agent may register in between.
+  const agent = findAgentOnMachine(ctx, (await fetchAgents(ctx)).agents, { node, id: check.id ?? '' })
+  const misfit = agent && check.endsAll && !isRetry && !hasDrainBegun(run, node) && findMisfit(check, agent)
+  if (!misfit && (!agent || agent.standing === 'not active'))
+    return survival?.verdict ?? { well: true, saw: `${node} is down already`, wanted }
+
+  const mayEnd = ({ id }: Pick<SeenTask, 'id'>): boolean => check.endsAll ?? survival?.mayEnd.has(id) ?? false
+  const isEnding = (task: SeenTask): boolean => task.isServing && task.node === node && mayEnd(task)
+  // The ledger must see that a job has finished before the agent stops, or it blames the run for the job's end.
+  const hasAwaitedJob = run.memory?.tasks.values().some(task => task.node === node && task.endsAfter !== undefined)
+  const endsNothing = !check.endsAll && !survival?.mayEnd.size && !hasAwaitedJob
+  const view = await readLedger(ctx, run, {
+    concerns: (task, { isExcused }) =>
+      !endsNothing || (task.isApp === true && !(isPinned(task) && (task.node === node || isExcused(task.node)))),
+    ...(endsNothing ? { maxAgeMs: maxSharedAgeMs } : { ends: isEnding }),
+  })
+  const willEnd = (taskId: string): boolean => check.endsAll ?? survival?.willEnd.has(taskId) ?? false
+  const impacts = endsNothing ? [] : judgeTurn(view, run, node, willEnd)
+  const awaited = new Set(impacts.flatMap(impact => impact.awaited))
+  // Any other lack of an app may be harm that the run has done.
+  const isOtherLack = (task: MissingTask): boolean =>
+    task.isApp === true && !((isPinned(task) || check.endsAll) && (task.node === node || view.isExcused(task.node)))
+  const lacks = judgeMissingTasks(
+    { ...view, missing: view.missing.filter(t => awaited.has(t) || isOtherLack(t)) },
+    wanted,
+  )
+  // A replica that this run has given up keeps its recovery from ending.
+  const asked = impacts.filter(
+    ({ service, lost }) => lost.length > 0 && !(check.staysDown && check.named?.includes(getServiceName(service))),
+  )
+  const verdicts = [
+    ...(misfit ? [misfit] : []),
+    ...(survival ? [survival.verdict] : []),
+    ...(awaited.size > 0 ? [withoutFlapping(lacks)] : [lacks]),
+    ...(await judgeLosses(ctx, check, impacts)),
+    ...(await askSdkPlans(
+      ctx,
+      asked.map(({ service }) => service),
+      signal,
+    )),
+    ...(await askKafka(ctx, view.snapshot.tasks.filter(isEnding), signal)),
+  ]
+  return mergeVerdicts(
+    verdicts,
+    survival?.verdict.saw ?? 'no service loses more than it can spare, or than you accepted',
+  )
+}
+
+const withoutFlapping = ({ mayFlap: _, ...verdict }: CheckVerdict): CheckVerdict => verdict
+
+/** What only its own agent can run comes back with the rest of its turn. */
+export function judgeTurn(
+  { snapshot: { services }, ledger, missing }: LedgerView,
+  run: GateRunInfo,
+  node: NodeName,
+  willEnd: (taskId: string) => boolean = () => true,
+): readonly Impact[] {
+  const isTouched = getRolloutProgress(run).touchedNodes.has(node)
+  const others = missing.filter(task => !(isTouched && task.node === node && (isPinned(task) || !task.isApp)))
+  const judge = createTurnJudge({ services, ledger, missing: others })
+  return judge({ nodes: [node], ends: ({ taskId }) => willEnd(taskId) })
+}
+
+/** Returns the apps whose excess on this agent finds no place. */
+export async function findImmovable(
+  ctx: ClusterContext,
+  impacts: readonly Impact[],
+  node: NodeName,
+): Promise<ReadonlyMap<Service, Shortage>> {
+  const requests = impacts.map(impact => ({ service: impact.service, instances: listExcess(impact) }))
+  const needed = requests.filter(({ instances }) => instances.length > 0)
+  return needed.length > 0 ? (await fetchRoom(ctx))(needed, [node]) : new Map()
+}
+
+async function judgeLosses(ctx: ClusterContext, check: MayGoDown, impacts: readonly Impact[]): Promise<CheckVerdict[]> {
+  // The tasks that a restart ends have acceptances of their own.
+  const open = impacts.filter(impact => !isTolerated(impact, check) && (!check.restart || impact.needs === 'name'))
+  const immovable = check.movesFirst ? await findImmovable(ctx, open, check.node) : undefined
+  const texts = open.flatMap(impact => {
+    const shortage = immovable?.get(impact.service)
+    if (immovable && !shortage && listExcess(impact).length > 0) return []
+    return { loss: describeImpact(impact), reason: shortage ? ` (${shortage.reason})` : '' }
+  })
+  if (texts.length === 0) return []
+  const saw = formatShortList(
+    texts.map(({ loss, reason }) => loss + reason),
+    '; ',
+  )
+  const remedy = suggest`let jobs finish, bring back what is down, or make room on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`
+  return [{ well: false, saw, wanted, remedy, differences: texts.map(({ loss }) => `before ${check.node}: ${loss}`) }]
+}
+
+/** Says why the agent's turn can't be judged, or would differ from the plan. */
+function findMisfit({ node, staysDrained, isActivated }: MayGoDown, agent: MesosAgent): CheckVerdict | undefined {
+  const fail = (saw: string, remedy: NonNullable<CheckVerdict['remedy']>): CheckVerdict => ({
+    ...{ well: false, saw, wanted, remedy },
+    differences: [`before ${node}: ${saw}`],
+  })
+  if (isAwaitingReregistration(agent))
+    return fail(
+      `${node} has not registered with the new leader, so its tasks are unknown`,
+      suggestUnitRestart(node, 'agent'),
+    )
+  const change =
+    staysDrained && agent.standing === 'active'
+      ? 'was activated since the plan, and would stay drained'
+      : isActivated && isAgentDeactivated(agent) && 'was taken out of service since the plan, and would be activated'
+  const remedy = suggest`the plan no longer fits ${node}; end this run, and plan again:  dcosctl run abandon --reason '…'`
+  return change ? fail(`${node} ${change}`, remedy) : undefined
+}
