@@ -191,7 +191,7 @@ const starters: Record<Churn, (setting: Setting) => void> = {
   /** Nobody activates what a run may have drained. */
   'drained meanwhile'(setting) {
     const { world, random, sometime } = setting
-    const runDrains = world.scenario.commands.some(({ verb }) => verb === 'maintain' || verb === 'reinstall')
+    const runDrains = world.scenario.commands.some(({ verb }) => verb !== 'upgrade' && verb !== 'restart')
     sometime(() => {
       const agent = random.pick(world.cluster.agents)
       if (!agent) return

@@ -1,4 +1,5 @@
 // For which apps and frameworks a run may pause. In doubt, it has seen all that has served.
+import type { Machine } from '../upgrades/machine.ts'
 import { nowInSeconds } from '../upgrades/virtual-time.ts'
 import { counts, hasCrashed, mustReturn, probationSeconds } from './owed.ts'
 import type { Instance, Service } from './service.ts'
@@ -65,7 +66,8 @@ export class Grounds {
     return (
       (this.#heldAt.get(service) ?? 0) >= since ||
       service.tasks.some(task => this.#isLost(task) || this.#hasFinishedInDoubt(service, task)) ||
-      this.#hasVanished(service)
+      this.#hasVanished(service) ||
+      this.#hasBegunToCrash(service)
     )
   }
 
@@ -94,20 +96,51 @@ export class Grounds {
     return isDeployed !== undefined && this.#turns.began.size === 0
   }
 
-  /** It would lose its last healthy instance or its capacity, or it is a framework that the plan could not name. */
-  #holdsDrain({ tasks, traits, isApp, wanted }: Service): boolean {
-    const { drains, planned, startedAt } = this.#turns
-    if (!drains) return false
+  /** It would lose more than it can spare, and can't move; or it is a framework that the plan could not name. */
+  #holdsDrain(service: Service): boolean {
+    const { tasks, traits, isApp, wanted, name, servingCount } = service
+    const { drains, planned, startedAt, named, command } = this.#turns
+    if (!drains || named.has(name)) return false
     const isPlanned = ({ agent }: Task) => planned.includes(agent)
     const ranAtPlan = ({ launchedAt, endedAt = Number.POSITIVE_INFINITY }: Task) =>
       launchedAt < startedAt && endedAt > startedAt + pollSeconds
     const threatened = tasks.filter(task => task.isLive && isPlanned(task))
-    if (!isApp) return threatened.length > 0 && !tasks.some(task => isPlanned(task) && ranAtPlan(task))
-    const { minimumHealthCapacity: share = 1 } = traits
-    const serving = tasks.filter(task => task.serves).length
-    const needed = Math.max(1, share < 1 ? Math.ceil(share * wanted) : 0)
-    // Marathon's counts don't say which instances are the healthy ones.
-    return threatened.some(({ agent }) => serving - threatened.filter(task => task.agent === agent).length < needed)
+    if (threatened.length === 0) return false
+    // Only `node maintain` is typed with the bare acceptances.
+    const isCovered = command.verb === 'maintain' || named.has('task-loss')
+    if (!isApp && !(isCovered && tasks.some(task => isPlanned(task) && ranAtPlan(task)))) return true
+    const groups = command.verb === 'drain' ? [threatened] : [...Map.groupBy(threatened, ({ agent }) => agent).values()]
+    const mostLost = Math.max(...groups.map(({ length }) => length))
+    if (traits.holds === 'volume' && traits.policy !== 'may-end')
+      return wanted === 1 || mostLost + wanted - servingCount > 1
+    if (!isApp) return false
+    const steadyCount = tasks.filter(task => task.serves && !this.#mayNotCount(service, task)).length
+    const { agents } = this.#world.cluster
+    const isOpen = (agent: Machine) =>
+      agent.isUp &&
+      !(this.#world.drainChanges.has(agent) && agent.isDrained) &&
+      !(command.verb === 'drain' && (agent.isDrained || planned.includes(agent)))
+    return steadyCount <= 1 || agents.filter(isOpen).length < (command.verb === 'drain' ? 1 : 2)
+  }
+
+  #mayNotCount(service: Service, task: Task): boolean {
+    const isYoung = nowInSeconds() - (task.servingSince ?? 0) < probationSeconds + pollSeconds
+    return isYoung && service.tasks.some(each => each.state === 'TASK_FAILED' || each.state === 'TASK_LOST')
+  }
+
+  /** Crashes that began during the run. */
+  #hasBegunToCrash({ isApp, tasks }: Service): boolean {
+    const { began } = this.#turns
+    return (
+      isApp &&
+      tasks.filter(task => hasCrashed(task, probationSeconds) && began.has(task.agent)).length >= 3 &&
+      !tasks.some(
+        task =>
+          hasCrashed(task, probationSeconds - 30) &&
+          !task.isForgottenByLeader &&
+          (task.endedAt ?? 0) < this.#turns.startedAt,
+      )
+    )
   }
 
   /** An agent that restarts would drop a task that is staging. */

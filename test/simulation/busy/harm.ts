@@ -82,6 +82,9 @@ const effects: Record<Harm, Effect> = {
   'most apps vanish'(_, { apps }) {
     for (const app of apps) app.delete()
   },
+  'app crashes after the turn'(agent, { web }) {
+    web.crashesOn.add(agent)
+  },
   'app vanishes': (_, { web }) => web.delete(),
 }
 
@@ -99,7 +102,7 @@ function install(world: World, harm: Harm, random: Random): void {
     world.marathon.onMigration = strike
     return
   }
-  const isOfAgents = agentHarms.some(each => each === harm)
+  const isOfAgents = agentHarms.some(each => each === harm) || harm === 'app crashes after the turn'
   const victimIndex = Math.floor(random.between(0, isOfAgents ? limits.canaries + 0.3 : 2.5))
   const done = new Set<Machine>()
   world.on('services run', machine => {

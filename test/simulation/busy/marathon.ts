@@ -36,6 +36,19 @@ export class Marathon {
         (service === 'marathon' && (this.#isAway ? 'closed' : this.faults.get(master))) || Reflect.get(faults, service)
       Object.assign(master.node, { faults: new Proxy(master.node.faults, { get }) })
     }
+    marathon.onKill = ids => {
+      const tasks = world.apps.flatMap(({ tasks }) => tasks.filter(({ id }) => ids.includes(id)))
+      world.trace.note('Marathon', 'kills for a move')
+      world.onKill(tasks)
+      for (const task of tasks) task.end('TASK_KILLED')
+    }
+    marathon.resetDelay = id => {
+      const waiting = world.apps
+        .flatMap(({ name, instances }) => (name === id ? instances : []))
+        .filter(({ tasks }) => !tasks.at(-1)?.isLive)
+      for (const instance of waiting) instance.backoffSeconds = 1
+      return waiting.length > 0
+    }
     marathon.version = '1.10.17'
     world.on('leads marathon', leader => this.#takeVersionOf(leader))
   }

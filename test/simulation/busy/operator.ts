@@ -22,6 +22,9 @@ export class Operator {
     this.#pauses = world.scenario.pauses
     world.onStep = () => this.#oracle?.grounds.update()
     world.on('is drained', agent => this.#oracle?.onStop(agent, 'drain'))
+    world.on('is deactivated', agent => this.#oracle?.onStop(agent, 'move'))
+    world.on('is activated', agent => this.#oracle?.onActivation(agent))
+    world.onKill = tasks => this.#oracle?.spares.judge(tasks, 'a move')
     world.on('services run', machine => this.#oracle?.turns.onBack(machine))
     for (const machine of world.cluster.machines) {
       const { steps, role } = machine.node
@@ -53,6 +56,14 @@ export class Operator {
       }
       const isInterrupted = trace.lines.slice(firstLine).some(text => text.endsWith(`operator: ${interruption?.how}`))
       if (!isInterrupted) oracle.onPause(screen, typedAt)
+      const names = screen.exit === 10 ? new Set(screen.next.join(' ').match(/(?<=--accept )\S+/g)) : new Set<string>()
+      if (names.size > 0 && !line.startsWith('run ') && this.#random.chance(0.85)) {
+        trace.reached.add('outage is accepted by name')
+        for (const name of names) oracle.turns.named.add(name.replace('app-outage:', ''))
+        line +=
+          [...names].map(name => ` --accept ${name}`).join('') + (line.includes('--reason') ? '' : ' --reason test')
+        continue
+      }
       const canResume = isInterrupted || screen.next.some(point => point.includes('run resume'))
       if (!canResume || (!isInterrupted && --this.#pauses < 0)) return false
       await passTime(this.#random.pick([1, 60, 400]))
@@ -82,7 +93,8 @@ export class Operator {
 
   #spell({ verb, nodes }: Command): string {
     if (verb === 'upgrade') return `upgrade --script-url ${scriptUrl}`
-    const which = nodes.length === 1 ? nodes[0] : nodes.includes('m1') ? '--masters' : '--agents'
+    const which =
+      nodes.length === 1 || verb === 'drain' ? nodes.join(' ') : nodes.includes('m1') ? '--masters' : '--agents'
     const patch = this.#random.chance(0.3) ? ` --command ${patchCommand}` : ''
     const work = verb === 'maintain' ? `${patch} --reboot always --accept task-loss --accept app-outage` : ''
     return `node ${verb} ${which}${work} --reason test`

@@ -6,6 +6,7 @@ import { Grounds, pollSeconds } from './grounds.ts'
 import { counts, type Lack, mustReturn, Owed } from './owed.ts'
 import type { Command } from './scenario.ts'
 import { type Instance, type Service, serves } from './service.ts'
+import { Spares } from './spares.ts'
 import type { Task } from './task.ts'
 import { graceSeconds, Turns } from './turns.ts'
 import type { Ailment, World } from './world.ts'
@@ -18,6 +19,8 @@ export interface Violation {
     | 'no node follows a missing task'
     | 'a lasting lack holds the agents'
     | 'no drain takes a second task'
+    | 'no service loses more than it can spare'
+    | 'agents that share volumes never go together'
     | 'no agent follows a lost task'
     | 'no agent follows a loss of state'
     | 'no pause without harm'
@@ -37,6 +40,7 @@ const describe = ({ service, since, agents }: Lack): string =>
 export class Oracle {
   readonly turns: Turns
   readonly grounds: Grounds
+  readonly spares: Spares
   readonly #owed: Owed
   readonly #world: World
   readonly #violations: Violation[]
@@ -52,17 +56,24 @@ export class Oracle {
     this.turns = new Turns(world, command)
     this.grounds = new Grounds(world, this.turns)
     this.#owed = new Owed(world, this.turns)
+    this.spares = new Spares(world, this.turns, this.#owed, (invariant, details) => this.#break(invariant, details))
   }
 
-  /** When dcosctl orders a drain or a script that stops services. A node that is down may always be finished. */
-  onStop(machine: Machine, how: 'drain' | 'script'): void {
+  /** When dcosctl deactivates, drains, or starts a script that stops services. A node that is down may always be finished. */
+  onStop(machine: Machine, how: 'move' | 'drain' | 'script'): void {
     if (machine.isUp) {
+      const isEmptied = machine.drain === 'DRAINED' || machine.drain === 'DRAINING'
       this.#judge(machine)
-      if (how === 'drain' && !machine.isDrained) this.#judgeDrain(machine)
+      if (how === 'drain' && !isEmptied) this.#judgeDrain(machine)
       this.#owed.look()
+      if (how !== 'move' && !isEmptied) this.spares.onStop(machine, how === 'drain')
       this.turns.looks.push(nowInSeconds())
     }
     this.turns.begin(machine)
+  }
+
+  onActivation(agent: Machine): void {
+    if (agent.drain === 'DEACTIVATED' && !this.turns.backAt.has(agent)) this.turns.undo(agent)
   }
 
   onFinish(): void {
@@ -71,7 +82,12 @@ export class Oracle {
     const { target } = this.#world.simulation.scenario
     const isHarmed = (machine: Machine) => [...this.#world.ailments].some(each => each.machine === machine)
     const isUpgraded = (machine: Machine) => machine.has(target) && (machine.isUp || machine.isDrained)
-    const isDone = (machine: Machine) => (command.verb === 'upgrade' ? isUpgraded(machine) : began.has(machine))
+    const isDone = (machine: Machine) =>
+      command.verb === 'upgrade'
+        ? isUpgraded(machine)
+        : command.verb === 'drain'
+          ? machine.drain === 'DRAINED'
+          : began.has(machine)
     const behind = planned.filter(machine => !isDone(machine) && !isHarmed(machine))
     if (behind.length > 0) this.#break('exit 0 means that every node is done', behind.map(({ name }) => name).join())
   }
@@ -128,6 +144,8 @@ export class Oracle {
     this.#acceptPause = () => {
       this.#mayBeBlind ||= text.includes("can't check the tasks")
       for (const each of accepted) this.#accepted.add(each)
+      for (const { name } of shown)
+        if (isCut || new RegExp(`${name} (loses|was stable)`).test(text)) this.spares.overridden.add(name)
       // Who accepts the loss of a task still waits for its return.
       for (const [service, instances] of isAboutLoss ? [] : missing) {
         const count = Number(new RegExp(`${service.name} lacks (\\d+)`).exec(text)?.[1] ?? instances.length)
@@ -145,6 +163,8 @@ export class Oracle {
   #judge(next: Machine | undefined): void {
     const fail: Fail = (invariant, details) =>
       this.#break(invariant, `${next ? `${next.name} stops` : 'exit 0'}, but ${details}`)
+    // A drain asks only about the tasks that it ends.
+    if (this.turns.command.verb === 'drain') return
     this.#judgeNodes(next, fail)
     const { marathon } = this.#world
     if (!this.#mayBeBlind || (marathon.works && marathon.faults.size === 0)) this.#judgeLacks(next, fail)
@@ -200,14 +220,15 @@ export class Oracle {
     }
   }
 
-  /** An app without volumes that states its capacity may lose more, as long as it keeps that. */
+  /** Also with an acceptance. What `node drain` has given up stays down. */
   #judgeDrain(agent: Machine): void {
     for (const lack of this.#owed.withoutWaived(this.#owed.listLacks())) {
-      const { tasks, traits } = lack.service
+      const { tasks, traits, isApp } = lack.service
       const isHit = tasks.some(task => task.serves && task.agent === agent)
       if (
         isHit &&
-        (traits.holds || traits.minimumHealthCapacity === undefined) &&
+        (traits.holds || !isApp) &&
+        !(this.turns.command.verb === 'drain' && lack.agents.some(other => other !== agent && other.isDrained)) &&
         lack.since <= this.turns.knownUntil(agent)
       )
         this.#break('no drain takes a second task', `${agent.name} is drained, but ${describe(lack)}`)

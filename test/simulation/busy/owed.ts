@@ -76,6 +76,11 @@ export class Owed {
     })
   }
 
+  /** It has served for so long that dcosctl must know. */
+  isSeen(instance: Instance): boolean {
+    return this.#seen.has(instance)
+  }
+
   listLacks(): readonly Lack[] {
     return this.#world.services.flatMap(service => this.#listLacksOf(service))
   }
@@ -105,10 +110,10 @@ export class Owed {
       const agents = [...(this.#blamed.get(instance) ?? []), ...[...replaced, ...served].map(({ agent }) => agent)]
       return { service, instance, since: served.at(-1)?.endedAt ?? 0, agents }
     })
-    if (service.traits.holds === 'volume') return lacks
-    // Any other task can be its successor.
-    const hasSpare = service.instances.some(instance => serves(instance) && !this.#seen.has(instance))
-    return hasSpare ? [] : lacks
+    // Any other task can be its successor; with a volume, any on the same agent.
+    const spares = service.instances.filter(instance => serves(instance) && !this.#seen.has(instance))
+    const isBeside = (spare: Instance, { instance }: Lack) => spare.tasks.at(-1)?.agent === instance.tasks.at(-1)?.agent
+    return lacks.filter(lack => !spares.some(spare => service.traits.holds !== 'volume' || isBeside(spare, lack)))
   }
 
   #hasDoneItsJob({ traits }: Service, { state, agent, servingSince = 0, endedAt = 0 }: Task): boolean {

@@ -22,7 +22,7 @@ const masterHarms = [
   'framework vanishes',
   'most apps vanish',
 ] as const
-export const harms = [...agentHarms, ...masterHarms, 'app vanishes'] as const
+export const harms = [...agentHarms, ...masterHarms, 'app vanishes', 'app crashes after the turn'] as const
 export type Harm = (typeof harms)[number]
 
 /** With their chances. */
@@ -50,7 +50,7 @@ const churns = {
 export type Churn = keyof typeof churns
 
 export interface Command {
-  readonly verb: 'upgrade' | 'restart' | 'maintain' | 'reinstall'
+  readonly verb: 'upgrade' | 'restart' | 'maintain' | 'reinstall' | 'drain'
   readonly nodes: readonly string[]
 }
 
@@ -61,15 +61,21 @@ export function busyScenarioOf(seed: number) {
   const canaries = random.pick([1, 1, 2])
   const masters = namesOf('m', random.chance(0.05) ? 5 : 3)
   const agents = namesOf('a', canaries + random.pick([2, 2, 3]))
-  // Every fourth release is good. The others take turns, so that any 24 seeds in a row have every harm.
+  // Every fourth release is good. The others take turns, so that any 26 seeds in a row have every harm.
   const harm = seed % 4 === 0 ? undefined : harms[(seed - Math.floor(seed / 4)) % harms.length]
+  const placement = new Random(seed, 'placement')
+  const drains = !harm && placement.chance(0.4)
+  const packs = { web: placement.chance(0.65), db: placement.chance(0.2), store: placement.chance(0.1) }
   return {
     seed,
+    packs,
+    webCount: placement.pick([3, 3, 3, 8]),
+    hasPods: placement.chance(0.5),
     masters: masters.length,
     agents: agents.length,
-    limits: { atMost: random.pick([1, 1, 2, 3]), canaries, failures: random.pick([0, 0, 0, 1, 2]) },
+    limits: { atMost: random.pick([1, 1, 2, 3, agents.length]), canaries, failures: random.pick([0, 0, 0, 1, 2]) },
     soakSeconds: random.pick([60, 120, 300]),
-    commands: drawCommands(random, harm, masters, agents),
+    commands: drains ? drawDrains(placement, agents) : drawCommands(random, harm, masters, agents),
     harms: harm ? [...new Set([harm, random.chance(0.25) ? random.pick(harms) : harm])] : [],
     /** Otherwise a harm strikes one node. */
     harmsEveryNode: random.chance(0.5),
@@ -93,6 +99,11 @@ export function busyScenarioOf(seed: number) {
 }
 
 const namesOf = (letter: string, length: number) => Array.from({ length }, (_, index) => `${letter}${index + 1}`)
+
+function drawDrains(random: Random, [first = '', second = '']: string[]): Command[] {
+  const batches = random.pick([[[first]], [[first, second]], [[first], [second]]])
+  return batches.map(nodes => ({ verb: 'drain', nodes }))
+}
 
 /** They take down a node that the harm can strike. Each one follows if the last has ended with 0, as in a shell's loop. */
 function drawCommands(random: Random, harm: Harm | undefined, masters: string[], agents: string[]): Command[] {

@@ -8,6 +8,10 @@ export interface Traits {
   /** That of an app begins with a slash. */
   readonly name: string
   readonly holds?: 'volume' | 'reservation'
+  /** Its volume is that of its executor. */
+  readonly hasPods?: boolean
+  /** It fills the first offer, as Marathon does. */
+  readonly packs?: boolean
   /** In the cluster file. */
   readonly policy?: 'must-return' | 'may-end'
   readonly check?: 'health' | 'readiness'
@@ -42,6 +46,8 @@ export class Service {
   readonly createdAt = nowInSeconds()
   deletedAt: number | undefined
   hasScheduler = true
+  /** Its tasks die soon after they start there. */
+  readonly crashesOn = new Set<Machine>()
   /** Marathon lists a deployment until this holds. */
   isDeployed: (() => boolean) | undefined
   readonly traits: Traits
@@ -121,7 +127,9 @@ export class Service {
     const age = now - task.runningSince
     if (!this.traits.check || (instance.fate !== 'never serves' && age >= (this.traits.startSeconds ?? 0)))
       task.servingSince ??= now
-    if (age < (instance.lifeSeconds ?? Number.POSITIVE_INFINITY)) return
+    const isDoomed = this.crashesOn.has(task.agent) && age < 200
+    if (age < (instance.lifeSeconds ?? (isDoomed ? (this.traits.startSeconds ?? 0) + 15 : Number.POSITIVE_INFINITY)))
+      return
     task.end(this.traits.hasJobs && (this.traits.holds || this.#random.chance(0.7)) ? 'TASK_FINISHED' : 'TASK_FAILED')
     instance.backoffSeconds = Math.min(maxBackoffSeconds, instance.backoffSeconds * 1.15)
     if (!this.traits.hasJobs) return
@@ -129,12 +137,14 @@ export class Service {
     this.wanted--
   }
 
-  /** A volume binds its instance to an agent. The others spread. */
+  /** A volume binds its instance to an agent. */
   #launch(instance: Instance, last: Task | undefined, offers: readonly Machine[]): void {
     if (last && nowInSeconds() < (last.endedAt ?? 0) + instance.backoffSeconds) return
     const free = offers.filter(agent => !this.instances.some(({ tasks }) => tasks.at(-1)?.agent === agent))
     const bound = last ? offers.filter(agent => agent === last.agent) : free
-    const agent = this.#random.pick(this.traits.holds === 'volume' ? bound : free.length > 0 ? free : offers)
+    const filled = offers.filter(agent => this.traits.packs && agent === this.tasks.at(-1)?.agent)
+    const usual = filled.length > 0 ? filled : free.length > 0 && !this.traits.packs ? free : offers
+    const agent = this.#random.pick(this.traits.holds === 'volume' && (last || !this.traits.packs) ? bound : usual)
     if (!agent) return
     const uuid = (number: number) => `${String(number).padStart(8, '0')}-0000-1000-8000-000000000000`
     const id = this.isApp

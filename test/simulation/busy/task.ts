@@ -46,7 +46,7 @@ export class Task {
   }
 
   /** @param isRegistered whether the leader has heard from its agent */
-  list({ holds, check }: Traits, isRegistered: boolean): FakeTask[] {
+  list({ holds, check, hasPods }: Traits, isRegistered: boolean): FakeTask[] {
     const isKnownToLeader = isRegistered && !this.isForgottenByLeader
     if (!isKnownToLeader && this.isForgottenByAgent) return []
     const status = (state: string, at: number | undefined, more = {}) =>
@@ -66,6 +66,7 @@ export class Task {
     const knownTo: FakeTask['knownTo'] = !isKnownToLeader ? 'agent' : this.isForgottenByAgent ? 'master' : undefined
     const { id, state, agent } = this
     const fields = { ...(holds && { holds }), ...(knownTo && { knownTo }), hasHealthCheck: check === 'health' }
-    return [{ id, slave_id: agent.node.idOnDisk ?? '', state, statuses, ...fields }]
+    const pod = hasPods && { pod: `pod-${id}`, name: id.replace(/__.*/, '') }
+    return [{ id, ...pod, slave_id: agent.node.idOnDisk ?? '', state, statuses, ...fields }]
   }
 }

@@ -16,6 +16,8 @@ export class Turns {
   /** Right before each of these times, dcosctl must have looked at the cluster. */
   readonly looks: number[] = []
   readonly canaries: Machine[] = []
+  /** The services whose outage the operator has accepted by name. */
+  readonly named = new Set<string>()
   readonly command: Command
   readonly planned: readonly Machine[]
   readonly #drainedBefore: Machine[] = []
@@ -28,7 +30,7 @@ export class Turns {
   }
 
   get drains(): boolean {
-    return this.command.verb === 'maintain' || this.command.verb === 'reinstall'
+    return this.command.verb !== 'upgrade' && this.command.verb !== 'restart'
   }
 
   get repairs(): boolean {
@@ -51,6 +53,12 @@ export class Turns {
     if (machine.isDrained) this.#drainedBefore.push(machine)
     const isCanary = machine.node.role === 'agent' && !machine.isDrained
     if (isCanary && this.canaries.length < this.#world.scenario.limits.canaries) this.canaries.push(machine)
+  }
+
+  /** Its instances could not move, so it takes tasks again. */
+  undo(agent: Machine): void {
+    this.began.delete(agent)
+    if (this.canaries.includes(agent)) this.canaries.splice(this.canaries.indexOf(agent), 1)
   }
 
   onBack(machine: Machine): void {

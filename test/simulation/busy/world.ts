@@ -9,6 +9,7 @@ import { after, nowInSeconds } from '../upgrades/virtual-time.ts'
 import { Marathon } from './marathon.ts'
 import type { BusyScenario } from './scenario.ts'
 import { Service, type Traits } from './service.ts'
+import type { Task } from './task.ts'
 
 export const ignoredGroup = '/preview'
 const stepSeconds = 5
@@ -40,6 +41,8 @@ export class World {
   /** When Mesos or Marathon last had no leader to answer. */
   unansweredAt = 0
   onStep = (): void => {}
+  /** Before Marathon kills them for dcosctl. */
+  onKill = (_tasks: readonly Task[]): void => {}
   readonly #listeners: { readonly kind: string; readonly listen: (machine: Machine) => void }[] = []
   readonly #random: Random
   readonly #summaries = new Map<Service, string>()
@@ -60,14 +63,18 @@ export class World {
       for (const task of this.#tasks) task.isForgottenByLeader ||= !task.isLive
     })
 
+    const { packs, hasPods } = scenario
     const slowly = () => ({ startSeconds: random.pick([10, 60, 120, 180]) })
     const capacity = random.chance(0.25) && { minimumHealthCapacity: 0.5 }
     const health = random.chance(0.7) && ({ check: 'health', ...slowly() } as const)
-    this.web = this.addService({ name: '/shop/web', ...health, ...capacity }, 3)
+    this.web = this.addService({ name: '/shop/web', ...health, ...capacity, packs: packs.web }, scenario.webCount)
     const resident = { holds: 'volume', minimumHealthCapacity: random.pick([0, 1]) } as const
-    this.db = this.addService({ name: '/shop/db', check: 'health', ...resident, ...slowly() }, 3)
+    this.db = this.addService({ name: '/shop/db', check: 'health', ...resident, ...slowly(), packs: packs.db }, 3)
     const readiness = random.chance(0.6) && ({ check: 'readiness', ...slowly() } as const)
-    this.store = this.addService({ name: 'store', ...scenario.store, ...readiness }, scenario.agents - 1)
+    this.store = this.addService(
+      { name: 'store', ...scenario.store, ...readiness, packs: packs.store, hasPods },
+      scenario.agents - 1,
+    )
     this.#step()
   }
 
