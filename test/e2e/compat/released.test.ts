@@ -103,7 +103,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
       const deleteApp = () => lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
       await deleteApp()
       await healthy()
-      const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
+      const plans = ['marathon', 'metronome', 'path:/metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
       for (const [at, only] of plans.entries())
         await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
       await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
@@ -112,7 +112,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
       for (const at of plans.keys()) {
         const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
-        expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+        // That plan does not say that Marathon stops.
+        expect({ only: plans[at], ...ended }).toMatchObject({ exit: plans[at] === 'path:/marathon' ? 10 : 0 })
         await healthy()
         // As when the plans were saved. Since 0.8.0, a plan is refused if it would now end a newer instance too.
         await deleteApp()

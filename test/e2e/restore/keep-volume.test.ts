@@ -116,4 +116,16 @@ describe('after a restore from before a volume', unless(missing), () => {
     expectFiles()
     await type('check volumes-known')
   })
+
+  test('with ZooKeeper down, a whole restore is one command, and the service keeps its pods', async () => {
+    const pods = await listRunningPods(site.lab, 'data/cassandra')
+    await type('backup')
+    await site.on('m1', 'systemctl stop dcos-exhibitor')
+    await expect.poll(() => site.on('m1', 'curl -fso /dev/null m1:5050/state; echo $?'), patiently).not.toBe('0')
+
+    expect(await confirmed('restore latest --only zookeeper')).toContain("Can't tell which services restart")
+
+    await untilServiceIsComplete(site.lab, 'data/cassandra')
+    await expect.poll(() => listRunningPods(site.lab, 'data/cassandra'), patiently).toEqual(pods)
+  })
 })

@@ -56,7 +56,7 @@ describe('the volumes of a new, a scaled, a replaced and a suspended app', unles
   })
 
   test('outlive a restore with --keep-volumes, and the apps run with their files after its rollback', async () => {
-    await type(`${restore} --keep-volumes`)
+    await type(`${restore} --keep-volumes --accept end-newer-tasks --accept app-outage --reason test`, 3)
     await deployInTheirRole('/data/first')
 
     expect(files()).toEqual(allFiles)

@@ -43,13 +43,14 @@ export async function findRestarts(
   atRisk: AssessedVolumes,
   { deactivate, activate = [], stoppedApp }: Changes,
 ): Promise<Restarts> {
-  const services = atRisk.keepObstacle === 'no-leader' ? 'Mesos has no leader' : await readServices(ctx)
+  const lacksLeader = atRisk.keepObstacle === 'no-leader'
+  const services = lacksLeader ? 'Mesos has no leader' : await readServices(ctx)
   const deactivatedIds = new Set([
     ...atRisk.volumes.flatMap(({ agentId, isDeactivated }) => (isDeactivated ? agentId : [])),
     ...deactivate.map(({ id }) => id),
   ])
   for (const { id } of activate) deactivatedIds.delete(id)
   const losesCount = deactivate.filter(({ id }) => !atRisk.unasked.some(agent => agent.id === id)).length
-  const hasActiveAgent = activate.length > 0 || atRisk.activeCount > losesCount
+  const hasActiveAgent = lacksLeader || activate.length > 0 || atRisk.activeCount > losesCount
   return assessRestarts({ ...atRisk, services, deactivatedIds, hasActiveAgent, stoppedApp })
 }

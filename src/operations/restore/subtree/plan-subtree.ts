@@ -104,7 +104,7 @@ export async function planSubtreeRestore(
     askAndAssessApplications(
       ctx,
       facts,
-      { ...appOptions, knowsAgents: dcosFacts !== undefined },
+      { ...appOptions, knowsAgents: dcosFacts !== undefined, knowsTasks: dcosFacts !== undefined },
       options.acceptedRisks ?? [],
     )
   const restored = {
@@ -143,7 +143,11 @@ export async function planSubtreeRestore(
     restore,
     desired: wanted,
     stateLabel: of,
-    subtreeDiff: difference,
+    // The clients below the root of a scheduler are the ones that the run stops.
+    subtreeDiff:
+      schedulers.stop && to !== '/'
+        ? { ...difference, liveTree: { ...difference.liveTree, sessionByEphemeralPath: new Map() } }
+        : difference,
     oldestZookeeperVersion,
     maxBufferBytes: juteMaxBufferLimits.length > 0 ? Math.min(...juteMaxBufferLimits) : defaultMaxBufferBytes,
     warnings: [
