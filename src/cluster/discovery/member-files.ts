@@ -78,6 +78,7 @@ export async function checkMemberFiles(
     const { summary: secondSummary, ...secondVerdict } = await judgeCopy(
       verdict.summary ? subject : { ...subject, servedZxid: (await fetchZookeeperState(ctx, member)).zxid },
     ).catch((error: unknown) => toVerdict(error, signal))
+    // A second copy that fails refutes no gap in the first.
     if (secondVerdict.answer === 'unknown' && !secondSummary && verdict.summary?.hasGap) return verdict
     return { ...secondVerdict, ...(verdict.summary && { summary: verdict.summary }) }
   } catch (error) {

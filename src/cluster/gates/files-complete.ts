@@ -1,5 +1,6 @@
 // Blocks stopping a ZooKeeper server that has a part of its tree only in its memory.
 
+import { errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { afterAbandoningRun } from '../../base/text/suggestion.ts'
 import { isLeaderMode, type ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
@@ -11,13 +12,13 @@ import {
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { checkMemberFiles } from '../discovery/member-files.ts'
-import { isConnectionFailure } from '../discovery/outage.ts'
+import { isConnectionFailure, provesServiceDown } from '../discovery/outage.ts'
 import { AwaitingQuorumError, fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
 const electionSeconds = 3
 
-/** @throws the error of a node that can't be reached */
+/** Returns nothing for a server that is known not to serve. */
 async function fetchStateIfServing(ctx: ClusterContext, name: NodeName): Promise<ZookeeperServerState | undefined> {
   const ask = () =>
     fetchZookeeperState(ctx, name).then(
@@ -29,7 +30,7 @@ async function fetchStateIfServing(ctx: ClusterContext, name: NodeName): Promise
     ask,
     answer => !(answer.error instanceof AwaitingQuorumError),
   )
-  if (isConnectionFailure(error)) throw error
+  if (!state && !provesServiceDown(error)) throw error
   return state
 }
 
@@ -41,9 +42,16 @@ export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members 
   const seen: string[] = []
   let leader: NodeName | undefined
   for (const name of members) {
-    const served = await fetchStateIfServing(ctx, name)
-    if (served && isLeaderMode(served.mode)) leader = name
-    const verdict = served && (await checkMemberFiles(ctx, name, { served, signal }))
+    const verdict = await fetchStateIfServing(ctx, name).then(
+      served => {
+        if (served && isLeaderMode(served.mode)) leader = name
+        return served && checkMemberFiles(ctx, name, { served, signal })
+      },
+      (error: unknown) => {
+        if (isConnectionFailure(error)) throw error
+        return { answer: 'unknown', reason: errorMessage(error) } as const
+      },
+    )
     if (verdict?.answer === 'no') incomplete.push({ name, reason: verdict.reason })
     else if (verdict?.answer === 'unknown')
       doubts.push(`the files of ${name} could not be compared with the tree that it serves: ${verdict.reason}`)

@@ -122,7 +122,7 @@ async function findLossesToWarnOf(
 }
 
 /**
- * Refuses to take `latest` for a backup that has lost much of what is to be restored.
+ * Refuses `latest` if the part to be restored has shrunk sharply in it.
  * @throws DcosctlError REFUSED
  */
 export function refuseToGuessLatest(

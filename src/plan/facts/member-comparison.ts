@@ -92,7 +92,7 @@ export const formatIncompleteFiles = (members: readonly UncomparedMember[]): str
 export function suggestRewritingFiles(members: readonly UncomparedMember[], leaderName?: NodeName): Suggestion {
   const name = (members.find(member => member.name !== leaderName) ?? members[0])?.name ?? ''
   const others = members.length > 1 ? ', and then those of the others' : ''
-  return suggest`before ${name} stops, have its files written anew${others}:  dcosctl restore --only zookeeper --node ${name}`
+  return suggest`before ${name} stops, replace its files${others}:  dcosctl restore --only zookeeper --node ${name}`
 }
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'

@@ -63,7 +63,7 @@ describe('the files of a member', unless(labUnavailable({ s3: false })), () => {
     for (const name of ensemble.names) expect(await servedChildren(ensemble, name, '/app')).toEqual(['/app/old'])
   })
 
-  test.for(['3.4.14', '3.9.5'] as const)('of a single %s are written anew', async version => {
+  test.for(['3.4.14', '3.9.5'] as const)('of a single %s are replaced', async version => {
     const { lab, ensemble, operator } = await open(['zk1'], version)
     await writeTo(ensemble, create('/app'), create('/app/old'))
     await onNode(lab, 'zk1', 'rm /var/lib/zookeeper/version-2/*')

@@ -183,7 +183,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     })
   })
 
-  test('of a single server are written anew while it serves', async () => {
+  test('of a single server are replaced while it serves', async () => {
     const { members, open, write, restart } = await startMembers({ members: 1, settings: ['snapCount=20000'] })
     const { dataDir, connect } = members[0] as EnsembleMember
     await write(({ create }) => create('/app', 'kept'))
