@@ -50,7 +50,7 @@ describe('beside a store', unless(labUnavailable({ s3: false }) ?? realMesosMiss
 
   test('one replica runs all the time, also when an agent gets a new id, and both run at the end', async () => {
     expect(await type(0, ['node', 'maintain', '--agents', ...reboot, '--reason', 'test', '--plan'])).toMatch(
-      /^Yes, this can start.*store loses 2 of 2 tasks, on a1, a2\. They hold volumes/,
+      /^Yes, this can start.*store loses 1 of 2 tasks with a1; .* They hold volumes/,
     )
     const oldId = await idOf('a1')
     const lessMemory =
