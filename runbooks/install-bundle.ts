@@ -4,10 +4,12 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { changeNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
+import { type Risk, riskNote } from '../src/plan/risks.ts'
 import type { Step } from '../src/plan/types.ts'
 import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
-export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
+export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster'> {
+  readonly risks?: readonly Risk[]
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
   /** The name under which the current configuration is saved in genconf. */
   readonly savedConfigName: string
@@ -24,7 +26,7 @@ const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
 export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
-  const { cluster, bundle, savedConfigName, changedKeys, warnings, accepted } = options
+  const { cluster, bundle, savedConfigName, changedKeys, warnings, risks = [] } = options
   const { master: masterName, genconf, from, to } = bundle
   return {
     format: 1,
@@ -41,11 +43,12 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
       omitFalse<Note>(
         changeNote('No node is changed. New nodes get the old bundle until the upgrade is over.'),
         changedKeys.length > 0 && changeNote(`config.yaml changes these settings: ${changedKeys.join(', ')}.`),
+        ...risks.map(riskNote),
         ...warnings,
         ...getReleaseNotesForUpgrade(from, to),
       ),
     ),
-    accepted,
+    accepted: [],
     stages: nonEmptyStages(
       stage('bundle', 'Prepare the bundle on the bootstrap host', [
         protectServedFiles(genconf),

@@ -8,16 +8,8 @@ import { gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { changeNote, type Note, stopNote, toPlanNotes } from '../src/plan/notes.ts'
-import {
-  type AcceptedRisk,
-  type Gate,
-  isAccepted,
-  type NodeName,
-  type PlanPart,
-  type RollingPart,
-  type Stage,
-  type Step,
-} from '../src/plan/types.ts'
+import { type Risk, riskNote } from '../src/plan/risks.ts'
+import type { Gate, NodeName, PlanPart, RollingPart, Stage, Step } from '../src/plan/types.ts'
 import { oneNodeAtATime } from './common.ts'
 import { filesCompleteGate, pollEverySecond } from './gates.ts'
 import type { GateTimeouts } from './node-by-node.ts'
@@ -32,12 +24,15 @@ export interface MemberRolloutOptions {
   readonly cluster: DcosPlan['cluster']
   readonly noUnitNodes: readonly NodeName[]
   readonly timeouts: GateTimeouts
-  readonly accepted: readonly AcceptedRisk[]
+  readonly risks?: readonly Risk[]
   /** The zxid of the only server, if it serves. */
   readonly standaloneZxid?: string | undefined
   /** Set for a restart or rollback, which must also work with members down: those that don't serve now. */
   readonly downState?: { readonly downNodes: readonly NodeName[]; readonly noMemberServes: boolean }
 }
+
+/** No plan with that risk runs unless it is accepted. */
+const hasOutage = (risks: readonly Risk[] = []): boolean => risks.some(({ name }) => name === outageRisk)
 
 type Parts = readonly (Step<Action> | Gate<Check>)[]
 
@@ -121,7 +116,7 @@ export function buildMemberParts(
     mustStaySame = false,
     postParts = [],
   }: MemberWork,
-  { timeouts, accepted, standaloneZxid: zxidBefore, downState: alreadyDown }: MemberRolloutOptions,
+  { timeouts, risks, standaloneZxid: zxidBefore, downState: alreadyDown }: MemberRolloutOptions,
   rolloutMemberCount: number,
 ): Parts {
   const noWait = { ...timeouts.cluster, within: 0 }
@@ -142,7 +137,7 @@ export function buildMemberParts(
       {
         ask: 'member-can-stop',
         node,
-        isOutageAccepted: isAccepted(accepted, outageRisk),
+        isOutageAccepted: hasOutage(risks),
         ...(alreadyDown && { mayBeDown: true }),
       },
       timeouts.cluster,
@@ -196,18 +191,23 @@ export const membersServeGate = (
   )
 
 /** The lock is on the disks too, since ZooKeeper may refuse it, or be down when the run must go on. */
-export const buildCommonMemberPlanFields = ({ cluster, accepted }: MemberRolloutOptions) =>
-  ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted }) as const
+export const buildCommonMemberPlanFields = ({ cluster }: MemberRolloutOptions) =>
+  ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted: [] }) as const
 
-export const buildMemberRolloutNotes = ({ noUnitNodes, accepted, downState }: MemberRolloutOptions): readonly Note[] =>
+export const buildMemberRolloutNotes = ({
+  noUnitNodes,
+  risks = [],
+  downState,
+}: MemberRolloutOptions): readonly Note[] =>
   omitFalse<Note>(
     downState?.noMemberServes
       ? stopNote('No member serves now. So one that does not serve stops without waiting for the others.')
-      : isAccepted(accepted, outageRisk)
+      : hasOutage(risks)
         ? stopNote('While a server that the quorum needs is stopped, clients have no service.')
         : stopNote(
             'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
           ),
+    ...risks.map(riskNote),
     noUnitNodes.length > 0 &&
       `ZooKeeper on ${formatFullList(noUnitNodes)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )

@@ -198,9 +198,8 @@ export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, stor
     runbook: 'rehearse-upgrade',
     onFailure: 'end',
     keepGoing: true,
-    accepted: [],
     title: `Rehearse the upgrade of ${describeVersionStep(options)}`,
-    notes: options.accepted.map(({ what }) => ({ text: `The upgrade will need --accept ${what}.` })),
+    notes: (options.risks ?? []).map(({ name }) => ({ text: `The upgrade will need --accept ${name}.` })),
     stages: nonEmptyStages(
       stage('cluster', 'Check the ensemble and the store', [
         ...preflightGates(options, singleAttempt),

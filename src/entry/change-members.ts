@@ -1,7 +1,6 @@
 // Runs `node add`, `node remove` and `node replace`.
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
-import { whoami } from '../cli/whoami.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { type MembershipRequest, planMembershipChange } from '../operations/members/membership/plan.ts'
 import type { PlanJson } from '../plan/dcos-plan.ts'
@@ -15,6 +14,6 @@ export const changeMembership = (
   planAndRun(
     runContext,
     flags,
-    (ctx, request) => planMembershipChange(ctx, request, whoami().user),
+    (ctx, request) => planMembershipChange(ctx, request),
     async ctx => void (await ensureSigningKey(ctx, runContext.printNote)),
   )

@@ -39,7 +39,7 @@ export const runNodeMaintain = (command: RunCommand, flags: PlanCommandFlags & M
   )
 
 export const runNodeConfigure = (command: RunCommand, flags: PlanCommandFlags & ConfigureFlags) =>
-  planAndRun(command, flags, (ctx, options) => planConfigure(ctx, options, whoami().user), ensureKeyForBackup(command))
+  planAndRun(command, flags, (ctx, options) => planConfigure(ctx, options), ensureKeyForBackup(command))
 
 export const runNodeReinstall = (command: RunCommand, node: string, flags: PlanCommandFlags & ReinstallFlags) =>
   planAndRun(command, flags, ctx => planNodeReinstall(ctx, node, flags, whoami().user))

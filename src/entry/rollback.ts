@@ -3,7 +3,6 @@
 import { DcosctlError, usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
-import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withCluster } from '../cluster/open.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
@@ -51,7 +50,7 @@ export async function rollBack(
           acceptedRisks: toAcceptances(request),
         }),
       )
-    : await planEnsembleRollback(ctx, run.state, whoami().user, flags)
+    : await planEnsembleRollback(ctx, run.state)
   return showOrRunPlan(command, ctx, plan, { ...flags, endsRun: run.run }, () => endUpgradeForRollback(ctx, run))
 }
 

@@ -1,7 +1,6 @@
 // `upgrade prepare` and `upgrade finish`.
 
 import { suggest } from '../base/text/suggestion.ts'
-import { whoami } from '../cli/whoami.ts'
 import { withCluster } from '../cluster/open.ts'
 import { listPreparedBundles } from '../operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../operations/upgrade/bundle/plan-finish.ts'
@@ -11,9 +10,7 @@ import { planOrRefuseOnce } from '../runs/refuse-once.ts'
 
 export const runUpgradePrepare = (command: RunCommand, flags: PlanCommandFlags & UpgradePrepareFlags) =>
   withCluster(flags, async ctx => {
-    const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags =>
-      planUpgradePrepare(ctx, flags, whoami().user),
-    )
+    const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags => planUpgradePrepare(ctx, flags))
     const planOrRunResult = await showOrRunPlan(command, ctx, plan, flags)
     if (!('run' in planOrRunResult)) return planOrRunResult
     const preparedBundles = planOrRunResult.status === 'finished' ? await listPreparedBundles(ctx) : []

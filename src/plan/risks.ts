@@ -2,7 +2,7 @@
 
 import { type Suggestion, toSuggestionValue } from '../base/text/suggestion.ts'
 import { type Extent, toLoss } from './losses.ts'
-import type { KeyNote } from './notes.ts'
+import type { KeyNote, NoteTopic } from './notes.ts'
 import type { Acceptance, AcceptedRisk } from './types.ts'
 
 export interface Risk {
@@ -16,6 +16,8 @@ export interface Risk {
   readonly scope?: string
   /** What the description introduces, one a line. The description then ends without a full stop. */
   readonly items?: readonly string[]
+  /** Its row in the summary, if that is not `loss`. */
+  readonly topic?: NoteTopic
   /** Other `--accept` values that are enough for it. */
   readonly alsoCoveredBy?: readonly string[]
   /** What the operator can do instead of accepting it. */
@@ -46,8 +48,17 @@ export const matchAcceptances = (risks: readonly Risk[], acceptances: readonly A
   })
 
 /** The note by which a plan asks for an acceptance. See `applyConsent`. */
-export const riskNote = ({ name, description, extent, scope, items, alsoCoveredBy, ways }: Risk): KeyNote => ({
-  topic: 'loss',
+export const riskNote = ({
+  name,
+  description,
+  extent,
+  scope,
+  items,
+  topic = 'loss',
+  alsoCoveredBy,
+  ways,
+}: Risk): KeyNote => ({
+  topic,
   text: description,
   ...(items && { items }),
   losses: [],

@@ -292,7 +292,7 @@ async function planFrom(
   if (planOptions.command === 'upgrade-ensemble') {
     const { planEnsembleUpgrade } = await import('../operations/members/plan-upgrade.ts')
     const { source: archive, sha512 } = planOptions.archive ?? {}
-    return planEnsembleUpgrade(ctx, { to: planOptions.to, archive, sha512, installCommand, accepted }, whoami().user)
+    return planEnsembleUpgrade(ctx, { to: planOptions.to, archive, sha512, installCommand })
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan }, whoami().user)

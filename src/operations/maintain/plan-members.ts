@@ -12,31 +12,24 @@ import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planEnsembleBackupParts } from '../members/backup-parts.ts'
 import { describeRoles, sortMembersByRole } from '../members/order.ts'
-import { assessInstallCommand, getRolloutOptions } from '../members/plan-restart.ts'
+import { assessInstallCommand, getRolloutOptions, withRisks } from '../members/plan-restart.ts'
 import { describeLeftOutTrials } from '../members/trial/gates.ts'
-import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { findKafkaRoots } from './kafka-gate.ts'
 import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
 
 /** @throws DcosctlError USAGE or REFUSED */
-export async function planMemberMaintenance(
-  ctx: ClusterContext,
-  flags: MaintainFlags,
-  operatorName: string,
-): Promise<DcosPlan> {
+export async function planMemberMaintenance(ctx: ClusterContext, flags: MaintainFlags): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A maintenance')
   if (flags.keepsTasks) assertClusterHasFeature(ctx.file, 'mesos', '--keep-tasks')
   const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
   const sortedMembers = await sortMembersByRole(ctx, [...factsByNode.keys()])
   const memberNames = sortedMembers.map(({ node }) => node)
-  const requireRiskAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const kafkaBrokerHosts = memberNames.filter(node => factsByNode.get(node)?.hasKafkaBroker)
   const hasDueMembers = memberNames.length > 0
-  const rolloutOptions = await getRolloutOptions(ctx, memberNames, requireRiskAccepted)
-  const command = work.command && (await assessInstallCommand(ctx, requireRiskAccepted, memberNames))
+  const rolloutOptions = await getRolloutOptions(ctx, memberNames)
+  const command = work.command && (await assessInstallCommand(ctx, memberNames))
   const plan = buildMemberMaintenancePlan(work, {
-    ...rolloutOptions,
-    accepted: [...rolloutOptions.accepted, ...(command?.accepted ?? [])],
+    ...withRisks(rolloutOptions, command ? command.risks : []),
     members: memberNames,
     allMembers: listMasterNames(ctx),
     brokerHosts: kafkaBrokerHosts,

@@ -16,9 +16,9 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { containsQuorum, hasQuorumWithout } from '../../plan/facts/quorum.ts'
-import { type Note, uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
-import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
-import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { type Note, wayBackNote } from '../../plan/notes.ts'
+import type { Risk } from '../../plan/risks.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
 import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
 import { describeRoles, isDown, isMemberDown, isServing, sortMembersByRole } from './order.ts'
@@ -28,12 +28,11 @@ import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } fr
 
 /**
  * Call it after a login to a member, which shows the weights.
- * @throws DcosctlError REFUSED for an outage that was not accepted, or an edit of zoo.cfg that would cause one
+ * @throws DcosctlError REFUSED for an edit of zoo.cfg that would cause an outage
  */
 export async function getRolloutOptions(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
-  acceptRisk: RiskAcceptanceChecker,
   plannedChanges?: readonly MemberChanges[],
   isRepair = false,
 ): Promise<MemberRolloutOptions> {
@@ -56,9 +55,9 @@ export async function getRolloutOptions(
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,
     timeouts: getGateTimeouts(ctx.file),
-    accepted:
+    risks:
       quorumCriticalNodes.length > 0 && !isDownAnyway
-        ? [acceptRisk(outageRisk, quorumCriticalNodes, outageWarning)]
+        ? [{ name: outageRisk, extent: quorumCriticalNodes, description: outageWarning, topic: 'stop' }]
         : [],
   }
 }
@@ -67,7 +66,6 @@ export async function getRolloutOptions(
 export async function getRepairOptions(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
-  acceptRisk: RiskAcceptanceChecker,
   plannedChanges?: readonly MemberChanges[],
 ): Promise<MemberRolloutOptions> {
   const membersWithRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
@@ -77,7 +75,7 @@ export async function getRepairOptions(
   const downNodes = confirmed.flat()
   const otherNodes = listMasterNames(ctx).filter(node => !downNodes.includes(node))
   return {
-    ...(await getRolloutOptions(ctx, memberNames, acceptRisk, plannedChanges, true)),
+    ...(await getRolloutOptions(ctx, memberNames, plannedChanges, true)),
     downState: {
       downNodes,
       // Those that can't be asked don't serve either, unless they are a quorum.
@@ -87,26 +85,26 @@ export async function getRepairOptions(
 }
 
 /**
- * Returns what a plan that runs the operator's command says and accepts. With an acceptance, it must take a backup first.
+ * Returns what a plan that runs the operator's command says and risks. With a risk, it must take a backup first.
  * @throws DcosctlError REFUSED if the command could cost a member its data
  */
 export async function assessInstallCommand(
   ctx: ClusterContext,
-  acceptRisk: RiskAcceptanceChecker,
   nodes: readonly NodeName[],
   checkedNodes = nodes,
-): Promise<{ readonly notes: readonly Note[]; readonly accepted: readonly AcceptedRisk[] }> {
+): Promise<{ readonly notes: readonly Note[]; readonly risks: readonly Risk[] }> {
   const loose = assessLooseData(
     checkedNodes.flatMap(node => {
       const setup = ctx.setupAtLogin?.get(node)
       return setup ? [[getEnsembleMember(ctx, node), setup] as const] : []
     }),
   )
-  const accepted = loose ? [acceptRisk(anonymousVolumesRisk, loose.nodes, loose.message, loose.remedy)] : []
+  const risks = loose
+    ? [{ name: anonymousVolumesRisk, extent: loose.nodes, description: loose.message, ways: [loose.remedy] }]
+    : []
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]
   const notes = omitFalse<Note>(
-    loose !== undefined && uncomparedLossNote(loose.message),
     wayBackNote(
       hasContainers(ctx.file)
         ? "The trial has today's image. The one that your command brings was not tried, and dcosctl can't roll it back."
@@ -115,8 +113,13 @@ export async function assessInstallCommand(
     dependentUnits.length > 0 &&
       `If your command restarts ZooKeeper's unit, as Debian's packages do unless /usr/sbin/policy-rc.d forbids it, then ${formatFullList(dependentUnits)} restarts too, and the run pauses.`,
   )
-  return { notes, accepted }
+  return { notes, risks }
 }
+
+export const withRisks = (options: MemberRolloutOptions, risks: readonly Risk[] = []): MemberRolloutOptions => ({
+  ...options,
+  risks: [...(options.risks ?? []), ...risks],
+})
 
 /** The time to stop and start a server with a small tree. */
 const defaultRestartSeconds = 10
@@ -137,21 +140,17 @@ export async function addMemberTimeEstimate(plan: DcosPlan, { timeouts }: Member
 export async function planMemberRestart(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
-  flags: Pick<EnsembleUpgradeFlags, 'accept' | 'installCommand'> & { readonly reason: string },
-  operatorName: string,
+  flags: Pick<EnsembleUpgradeFlags, 'installCommand'> & { readonly reason: string },
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A restart')
   const command = flags.installCommand === undefined ? undefined : parseInstallCommand(ctx.file, flags.installCommand)
   if (command) await readInstallSecrets(ctx.file)
   const membersWithRoles = await sortMembersByRole(ctx, memberNames)
   const servingNodes = membersWithRoles.filter(isServing).map(({ node }) => node)
-  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
-  const repairOptions = await getRepairOptions(ctx, memberNames, acceptRisk)
-  const { notes = [], accepted = [] } = command
-    ? await assessInstallCommand(ctx, acceptRisk, servingNodes, memberNames)
-    : {}
-  const rolloutOptions = { ...repairOptions, accepted: [...repairOptions.accepted, ...accepted] }
-  const backup = accepted.length > 0 ? await planEnsembleBackupParts(ctx) : []
+  const repairOptions = await getRepairOptions(ctx, memberNames)
+  const { notes = [], risks = [] } = command ? await assessInstallCommand(ctx, servingNodes, memberNames) : {}
+  const rolloutOptions = withRisks(repairOptions, risks)
+  const backup = risks.length > 0 ? await planEnsembleBackupParts(ctx) : []
   const orderedNodes = membersWithRoles.map(({ node }) => node)
   const planNotes = [
     `Reason: ${flags.reason}`,

@@ -12,11 +12,11 @@ import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { ProgramSwitch } from '../../plan/actions/member.ts'
 import { omitFalse } from '../../plan/builders.ts'
+import { applyConsent } from '../../plan/consent.ts'
 import { type DcosPlan, parsePlan } from '../../plan/dcos-plan.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type AcceptRiskFlagValues, createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { planSettingsRollback } from './configure/plan.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
@@ -55,15 +55,14 @@ export function suggestRollback({ run: runName, plan, steps: states }: RunState)
 }
 
 /** @throws DcosctlError REFUSED */
-export async function planEnsembleRollback(
-  ctx: ClusterContext,
-  state: RunState,
-  userName: string,
-  { accept, reason }: AcceptRiskFlagValues = {},
-): Promise<DcosPlan> {
+export async function planEnsembleRollback(ctx: ClusterContext, state: RunState): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A rollback')
-  if (getRunbookTraits(state.plan).changesSettings)
-    return planSettingsRollback(ctx, state, userName, { accept, reason })
+  const planner = getRunbookTraits(state.plan).changesSettings ? planSettingsRollback : planUpgradeRollback
+  // The run's acceptance of an outage holds for its way back. What is still open is left to the command.
+  return applyConsent(await planner(ctx, state), { accepted: state.plan.accepted, plan: true }, '')
+}
+
+async function planUpgradeRollback(ctx: ClusterContext, state: RunState): Promise<DcosPlan> {
   const { run } = state
   const upgradePlan = parsePlan(state.plan)
   if (upgradePlan.madeFrom?.command !== 'upgrade-ensemble' || upgradePlan.cluster.id !== ctx.file.cluster.id)
@@ -117,8 +116,6 @@ export async function planEnsembleRollback(
         ? suggest`end that run:  dcosctl run abandon --reason '…'`
         : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
-  // The upgrade's acceptance of an outage holds for its way back.
-  const acceptRisk = createRiskAcceptanceChecker({ accept, reason, accepted: upgradePlan.accepted }, userName)
   const rollbackLimitNotes = memberRollbacks.flatMap(({ programs: reversal }) =>
     reversal ? [`A rollback is possible ${describeRollbackLimit(reversal.to.version, reversal.from.version)}.`] : [],
   )
@@ -141,7 +138,7 @@ export async function planEnsembleRollback(
       `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name. A member that has joined since has no old programs.`,
   )
   const rollbackNodes = memberRollbacks.map(({ node }) => node)
-  const rollout = await getRepairOptions(ctx, rollbackNodes, acceptRisk)
+  const rollout = await getRepairOptions(ctx, rollbackNodes)
   return addMemberTimeEstimate(buildEnsembleRollbackPlan(memberRollbacks, { run, notes, warnings }, rollout), rollout)
 }
 

@@ -1,7 +1,6 @@
 // Plans the upgrade of an ensemble, and its rehearsal.
 
 import { basename, dirname } from 'node:path/posix'
-import { outageRisk } from '../../../runbooks/member-by-member.ts'
 import {
   buildEnsembleRehearsalPlan,
   buildEnsembleUpgradePlan,
@@ -15,13 +14,11 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember, getManagerOfMember } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
-import { anonymousVolumesRisk } from '../../cluster/ensemble/container/refusals.ts'
 import { type ProgramSwitch, programSwitchSchema } from '../../plan/actions/member.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { changeNote, getNoteText, type Note, toPlanNotes, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { createRiskAcceptanceChecker } from '../upgrade/risks.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
@@ -34,17 +31,13 @@ import {
   readInstallSecrets,
   type UpgradeRequest,
 } from './upgrade-request.ts'
-import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds, knownBugRisk } from './version-steps.ts'
+import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
 
 /** @throws DcosctlError USAGE or REFUSED */
-export async function planEnsembleUpgrade(
-  ctx: ClusterContext,
-  flags: EnsembleUpgradeFlags,
-  operatorName: string,
-): Promise<DcosPlan> {
+export async function planEnsembleUpgrade(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
   const upgradeRequest = parseUpgradeRequest(ctx.file, flags)
   await ctx.store()
-  const upgradeOptions = await gatherOptions(ctx, upgradeRequest, flags, operatorName)
+  const upgradeOptions = await gatherOptions(ctx, upgradeRequest)
   const planOrigin = {
     command: 'upgrade-ensemble',
     to: upgradeRequest.to,
@@ -60,32 +53,22 @@ export async function planEnsembleUpgrade(
 export async function planEnsembleRehearsal(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
   const { where: storeLocation } = await ctx.store()
-  const acceptFlags = {
-    accept: ['undocumented-path', knownBugRisk, outageRisk, anonymousVolumesRisk],
-    reason: 'only rehearsed',
-  }
-  const options = await gatherOptions(ctx, request, acceptFlags, 'nobody')
+  const options = await gatherOptions(ctx, request)
   if (options.members.length === 0) throw refusedError(`There is nothing to rehearse: every member runs ${request.to}.`)
   return buildEnsembleRehearsalPlan(options, storeLocation)
 }
 
-async function gatherOptions(
-  ctx: ClusterContext,
-  upgradeRequest: UpgradeRequest,
-  flags: EnsembleUpgradeFlags,
-  operatorName: string,
-): Promise<EnsembleUpgradeOptions> {
+async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest): Promise<EnsembleUpgradeOptions> {
   assertSudoIsOn(ctx, 'An upgrade')
   const { to } = upgradeRequest
   const allMemberNames = listMasterNames(ctx)
   const sortedMembers = await sortMembersByRole(ctx, allMemberNames)
   const inspectedServers = await Promise.all(sortedMembers.map(({ node }) => inspectOrRefuse(ctx, node)))
   const serversToUpgrade = inspectedServers.filter(({ version }) => version !== to)
-  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
   const versions = [...new Set(serversToUpgrade.map(({ version }) => version))]
-  const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, acceptRisk)).map(risk => [risk.what, risk]))
+  const risks = new Map(versions.flatMap(from => checkVersionStep(from, to)).map(risk => [risk.name, risk]))
   const nodesToUpgrade = serversToUpgrade.map(({ node }) => node)
-  const rolloutOptions = await getRolloutOptions(ctx, nodesToUpgrade, acceptRisk)
+  const rolloutOptions = await getRolloutOptions(ctx, nodesToUpgrade)
   const memberUpgrades = serversToUpgrade.map(server => {
     assertStartFindsNewJars(ctx, server)
     const { settingLines, needsLogback } = findVersionStepNeeds(server, to)
@@ -102,13 +85,13 @@ async function gatherOptions(
     }
   })
   await ('archive' in upgradeRequest ? loadArchive(ctx, upgradeRequest.archive, to) : readInstallSecrets(ctx.file))
-  const command = 'archive' in upgradeRequest ? undefined : await assessInstallCommand(ctx, acceptRisk, nodesToUpgrade)
+  const command = 'archive' in upgradeRequest ? undefined : await assessInstallCommand(ctx, nodesToUpgrade)
   const upToDateNodes = inspectedServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rolloutOptions,
     // A saved plan compares the order of these steps, and another member may lead by then.
     noUnitNodes: allMemberNames.filter(node => rolloutOptions.noUnitNodes.includes(node)),
-    accepted: [...risks.values(), ...rolloutOptions.accepted, ...(command?.accepted ?? [])],
+    risks: [...risks.values(), ...(rolloutOptions.risks ?? []), ...(command?.risks ?? [])],
     to,
     members: memberUpgrades,
     allMembers: allMemberNames,

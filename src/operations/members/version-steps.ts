@@ -7,11 +7,10 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { describeNewDataLossBug, isOlder, knowsCreate2InMulti, lastReleases } from '../../cluster/ensemble/releases.ts'
 import { isZooFlagOn } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
-import type { RiskAcceptanceChecker } from '../upgrade/risks.ts'
+import type { Risk } from '../../plan/risks.ts'
 
 /** The risk of a release that is known to lose data. Users of packages can't always choose another. */
-export const knownBugRisk = 'known-bug'
+const knownBugRisk = 'known-bug'
 
 /** ZooKeeper documents the step from each series to the next. */
 const stops = [...lastReleases, '3.10.0']
@@ -25,15 +24,17 @@ const isDocumented = (oldVersion: string, newVersion: string): boolean =>
   (!isOlder(oldVersion, '3.4.6') && placeOf(oldVersion) >= 0 && placeOf(newVersion) === placeOf(oldVersion) + 1) ||
   (oldVersion === '3.5.10' && seriesOf(newVersion) === '3.8')
 
-/** @throws DcosctlError REFUSED for a downgrade, and for a skip or a new data-loss bug that was not accepted */
-export function checkVersionStep(from: string, to: string, acceptRisk: RiskAcceptanceChecker): readonly AcceptedRisk[] {
+/** @throws DcosctlError REFUSED for a downgrade */
+export function checkVersionStep(from: string, to: string): readonly Risk[] {
   if (isOlder(to, from))
     throw refusedError(
       `${to} is older than ${from}.`,
       suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
     )
   const dataLossBugText = describeNewDataLossBug(from, to)
-  const bugRisks = dataLossBugText ? [acceptRisk(knownBugRisk, [to], `ZooKeeper ${dataLossBugText}.`)] : []
+  const bugRisks = dataLossBugText
+    ? [{ name: knownBugRisk, extent: [to], description: `ZooKeeper ${dataLossBugText}.` }]
+    : []
   if (isDocumented(from, to)) return bugRisks
   const viaVersions: string[] = []
   for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to); ) {
@@ -46,12 +47,12 @@ export function checkVersionStep(from: string, to: string, acceptRisk: RiskAccep
   const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
   return [
     ...bugRisks,
-    acceptRisk(
-      'undocumented-path',
-      [`${from} to ${to}`],
-      `${from} to ${to} is not a documented upgrade.`,
-      ...suggestions,
-    ),
+    {
+      name: 'undocumented-path',
+      extent: [`${from} to ${to}`],
+      description: `${from} to ${to} is not a documented upgrade.`,
+      ways: suggestions,
+    },
   ]
 }
 

@@ -159,7 +159,7 @@ export async function planRecovery(
 
   const acceptsOtherId =
     clusterIdFindings.ofAgents.length > 0 || acceptances.some(({ what }) => what.startsWith(getClusterIdRisk('')))
-  const asChange = (risk: Risk) => ({ ...riskNote(risk), topic: 'change' }) as const
+  const asChange = (risk: Risk) => riskNote({ ...risk, topic: 'change' })
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,

@@ -26,11 +26,11 @@ import type { ClusterFacts } from '../../plan/facts/facts.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { addNotes, addReportNote } from '../../plan/notes.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type Risk, riskNote } from '../../plan/risks.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
 import { findBundleToServe, findPreparedScript } from './bundle/plan-finish.ts'
 import { assertScriptIsNamed, fetchUpgradeScript, findUpgradeScript, type ScriptFlags } from './find-script.ts'
-import { checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
+import { checkUpgradePath } from './risks.ts'
 import { addSkippedAgentsNote } from './skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from './task-loss.ts'
 
@@ -49,7 +49,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
   pendingScript.catch(() => {}) // An error of the cluster says more.
   const facts = await discoverClusterWithAgents(ctx)
   const [store, script] = [await ctx.store(), await pendingScript]
-  const acceptedScriptRisks = checkScript(facts, script, flags, operatorName)
+  const scriptRisks = checkScript(facts, script)
   const isTargetVersion = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags)
@@ -64,7 +64,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
     copies: listCopyStoreNames(ctx),
     agents: { ...clusterFile.upgrade.agents, soak: durationToSeconds(clusterFile.upgrade.agents.soak) },
     timeouts: getGateTimeouts(clusterFile),
-    accepted: [...acceptedScriptRisks, ...taskLossPlan.accepted],
+    accepted: [...taskLossPlan.accepted],
     taskFacts: taskLossPlan.tasks,
     skippedAgents: skipped.map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
@@ -78,7 +78,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, ope
   const alreadyUpgraded = nodes.filter(({ version }) => version !== script.from).map(({ name }) => name)
   const plan: DcosPlan = {
     ...(await addTimeEstimates(
-      await addSkippedAgentsNote(ctx, addNotes(basePlan, wayBackNotes)),
+      await addSkippedAgentsNote(ctx, addNotes(basePlan, [...scriptRisks.map(riskNote), ...wayBackNotes])),
       new Set(alreadyUpgraded),
     )),
     ...(alreadyUpgraded.length > 0 && { alreadyUpgraded }),
@@ -121,11 +121,9 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
       }),
     ),
   ])
-  const riskNotes: string[] = []
-  checkUpgradePath(upgradeScript.from, upgradeScript.to, (neededRisk, _extent, upgradeRefusal) => {
-    riskNotes.push(`${upgradeRefusal} The upgrade will need --accept ${neededRisk}.`)
-    return { what: neededRisk, by: '', reason: '', losses: [] }
-  })
+  const riskNotes = checkUpgradePath(upgradeScript.from, upgradeScript.to).map(
+    ({ name, description }) => `${description} The upgrade will need --accept ${name}.`,
+  )
   const agentNames = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
   return buildUpgradeRehearsalPlan({
     cluster: ctx.file.cluster,
@@ -138,13 +136,8 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
   })
 }
 
-/** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
-function checkScript(
-  { masters, agents }: ClusterFacts,
-  script: PinnedUpgradeScript,
-  flags: UpgradeFlags,
-  operatorName: string,
-): readonly AcceptedRisk[] {
+/** Checks that the upgrade script fits the nodes' versions. Returns its risks. */
+function checkScript({ masters, agents }: ClusterFacts, script: PinnedUpgradeScript): readonly Risk[] {
   const offVersionNodes = [...masters, ...agents].filter(
     ({ version }) => version !== script.from && version !== script.to,
   )
@@ -155,11 +148,12 @@ function checkScript(
       'generate a script for the version that is running now',
     )
   }
-  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
   const singleMasterWarning =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
-    ...checkUpgradePath(script.from, script.to, acceptRisk),
-    ...(masters.length === 1 ? [acceptRisk('single-master-outage', 1, singleMasterWarning)] : []),
+    ...checkUpgradePath(script.from, script.to),
+    ...(masters.length === 1
+      ? [{ name: 'single-master-outage', extent: 1, description: singleMasterWarning, topic: 'stop' } as const]
+      : []),
   ]
 }

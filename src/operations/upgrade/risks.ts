@@ -4,6 +4,7 @@ import { refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { Extent } from '../../plan/losses.ts'
+import type { Risk } from '../../plan/risks.ts'
 import { withExtent } from '../../plan/risks.ts'
 import type { Acceptance, AcceptedRisk } from '../../plan/types.ts'
 
@@ -43,21 +44,21 @@ export const createRiskAcceptanceChecker =
   }
 
 /**
- * Checks that the upgrade path is documented, or that the operator accepted the risk.
+ * Returns the risk of an upgrade path that is not documented.
  * @throws DcosctlError REFUSED
  */
-export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanceChecker): readonly AcceptedRisk[] {
+export function checkUpgradePath(from: string, to: string): readonly Risk[] {
   const path = classifyUpgradePath(from, to)
   if (path.path === 'documented') return []
   if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.reason}.`)
   const versionsInBetween = findIntermediateReleases(from, to)
   const detourHints = versionsInBetween.length > 0 ? [`upgrade to ${versionsInBetween.join(', then to ')} first`] : []
   return [
-    accept(
-      'undocumented-path',
-      [`${from} to ${to}`],
-      `${from} to ${to} is not a documented upgrade: ${path.reason}.`,
-      ...detourHints,
-    ),
+    {
+      name: 'undocumented-path',
+      extent: [`${from} to ${to}`],
+      description: `${from} to ${to} is not a documented upgrade: ${path.reason}.`,
+      ways: detourHints,
+    },
   ]
 }

@@ -43,12 +43,11 @@ const dcos: RolloutStrategy = {
 }
 
 const ensemble: RolloutStrategy = {
-  async planRestart(ctx, flags, userName) {
+  async planRestart(ctx, flags) {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
-    const listPlan =
-      flags.masters && !flags.installCommand && (await planEditedList(ctx, { ...flags, reason }, userName))
-    return listPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
+    const listPlan = flags.masters && !flags.installCommand && (await planEditedList(ctx, { ...flags, reason }))
+    return listPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason })
   },
   planUpgrade: planEnsembleUpgrade,
   planMaintenance: planMemberMaintenance,

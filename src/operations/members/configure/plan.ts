@@ -17,11 +17,6 @@ import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
 import { alsoInReport, changeNote, type Note } from '../../../plan/notes.ts'
 import { listSteps, type NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
-import {
-  type AcceptRiskFlagValues,
-  createRiskAcceptanceChecker,
-  type RiskAcceptanceChecker,
-} from '../../upgrade/risks.ts'
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
 import { describeEditedSettings } from '../edited-settings.ts'
@@ -40,11 +35,10 @@ export interface ConfigureFlags extends NodeSelection {
   readonly unset?: readonly string[] | undefined
   readonly reason: string | undefined
   readonly plan?: boolean
-  readonly accept?: readonly string[] | undefined
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
-export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, userName: string): Promise<DcosPlan> {
+export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags): Promise<DcosPlan> {
   const wantedSettings = parseWantedSettings(flags.set ?? [], flags.unset ?? [])
   const { reason } = flags
   if (!reason && !flags.plan)
@@ -61,7 +55,6 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
   )
   return planChanges(ctx, memberChanges, {
     notes: [...warnings.map(changeNote).map(alsoInReport), ...(reason ? [`Reason: ${reason}`] : [])],
-    acceptRisk: createRiskAcceptanceChecker(flags, userName),
     wantsBackup: true,
   })
 }
@@ -88,12 +81,7 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, requested: W
 }
 
 /** @throws DcosctlError REFUSED */
-export async function planSettingsRollback(
-  ctx: ClusterContext,
-  state: RunState,
-  userName: string,
-  flags: AcceptRiskFlagValues,
-): Promise<DcosPlan> {
+export async function planSettingsRollback(ctx: ClusterContext, state: RunState): Promise<DcosPlan> {
   const { run: runName, steps, status } = state
   const originalPlan = parsePlan(state.plan)
   if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${runName} belongs to another ensemble.`)
@@ -134,7 +122,6 @@ export async function planSettingsRollback(
         untouchedNodes.length > 0 &&
         `That run did not change ${formatFullList(untouchedNodes)}, so nor does this one.`,
     ),
-    acceptRisk: createRiskAcceptanceChecker({ ...flags, accepted: originalPlan.accepted }, userName),
     wantsBackup: false,
   })
   return { ...rollbackPlan, title: `Roll back the settings of run ${runName}` }
@@ -142,14 +129,13 @@ export async function planSettingsRollback(
 
 interface ChangeOptions {
   readonly notes: readonly Note[]
-  readonly acceptRisk: RiskAcceptanceChecker
   readonly wantsBackup: boolean
 }
 
 async function planChanges(
   ctx: ClusterContext,
   memberChanges: readonly MemberChanges[],
-  { notes, acceptRisk, wantsBackup }: ChangeOptions,
+  { notes, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
   const getNodeChanges = (node: NodeName) => memberChanges.find(nodeChanges => nodeChanges.node === node)?.changes ?? []
   // This also logs in to all members, and so reads their settings.
@@ -165,7 +151,7 @@ async function planChanges(
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.
   const takesBackup = wantsBackup && changedNodes.length > 0 && membersWithRoles.every(isServing)
-  const repairOptions = await getRepairOptions(ctx, changedNodes, acceptRisk, memberChanges)
+  const repairOptions = await getRepairOptions(ctx, changedNodes, memberChanges)
   const plan = buildConfigurePlan(
     changedNodes.flatMap(node => memberChanges.filter(nodeChanges => nodeChanges.node === node)),
     {

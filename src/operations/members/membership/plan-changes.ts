@@ -15,14 +15,13 @@ import { canChangeListByRestarts, countsUnlistedFollowers } from '../../../clust
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { isOnlyShown, type PlanFlags } from '../../../plan/expected-plan.ts'
+import type { PlanFlags } from '../../../plan/expected-plan.ts'
 import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
 import { listNames } from '../../../plan/facts/server-list.ts'
-import { alsoInReport, changeNote, type Note, stopNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
+import { alsoInReport, changeNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
+import { type Risk, riskNote } from '../../../plan/risks.ts'
 import { describeListEdits, formatHost, hasGroups, listVoters, type ServerList } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { getOpenRisks } from '../../restore/risks.ts'
-import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
 import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.ts'
@@ -36,7 +35,6 @@ import type { EnsembleSurvey } from './survey.ts'
 
 export interface MembershipFlags extends PlanFlags {
   readonly reason: string | undefined
-  readonly accept?: readonly string[] | undefined
 }
 
 interface Changes extends Pick<MembershipOptions, 'title' | 'editsByNode' | 'newMachines'> {
@@ -50,7 +48,6 @@ export async function planChanges(
   { memberRoles, setups, donor }: EnsembleSurvey,
   { initial, changes, title, editsByNode, newMachines }: Changes,
   flags: MembershipFlags,
-  operatorName: string,
 ): Promise<DcosPlan> {
   const zookeeperVersions = memberRoles.flatMap(({ version }) => version ?? [])
   const hasVersion34 = zookeeperVersions.some(countsUnlistedFollowers)
@@ -88,32 +85,26 @@ export async function planChanges(
   const hungLeavers = reachedLeavers.filter(leaver => !setups.has(leaver) && ctx.setupAtLogin?.get(leaver)?.properties)
   const warningsPerLeaver = await Promise.all(reachedLeavers.map(leaver => describeClients(ctx, leaver)))
   const clientWarnings = warningsPerLeaver.flat()
-  const risks = omitFalse(
+  const risks = omitFalse<Risk>(
     moves.some(causesOutage) && {
       name: outageRisk,
       extent: moves.filter(causesOutage).length,
-      text: 'Too few servers run to keep a quorum during each restart. Clients have no service for seconds.',
-      suggestions: deadLeavingNodes.map(
+      description: 'Too few servers run to keep a quorum during each restart. Clients have no service for seconds.',
+      ways: deadLeavingNodes.map(
         leaver => suggest`to avoid that, put an empty machine at the old address, and:  dcosctl node replace ${leaver}`,
       ),
     },
     clientWarnings.length > 0 && {
       name: 'connected-clients',
       extent: reachedLeavers.filter((_, index) => warningsPerLeaver[index]?.length),
-      text: `${clientWarnings.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
-      suggestions: [],
+      description: `${clientWarnings.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
     },
   )
-  const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
-  for (const { name } of risks) if (isOnlyShown(flags) && !flags.accept?.includes(name)) getOpenRisks(ctx).set(name, [])
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const rolloutOptions = {
     cluster: ctx.file.cluster,
     hooks: ctx.file.hooks,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: isOnlyShown(flags)
-      ? []
-      : risks.map(({ name, extent, text, suggestions }) => requireAccepted(name, extent, text, ...suggestions)),
     noUnitNodes: listMembersWithoutUnit(ctx, [...setups.keys(), ...hungLeavers]),
   }
   const followUpNotes = [
@@ -123,7 +114,7 @@ export async function planChanges(
   const listEditTexts = describeListEdits(initial.list, finalServerList)
   const restartCount = moves.flatMap(({ kind, nodes }) => (kind === 'restart' ? nodes : [])).length
   const planNotes = omitFalse<Note>(
-    ...risks.map(({ name, text }) => uncomparedLossNote(`${text} This needs --accept ${name}.`)),
+    ...risks.map(riskNote),
     ...deadLeavingNodes.map(deadLeaver =>
       changeNote(
         `An empty machine at the address of ${deadLeaver} would need no new list: \`dcosctl node replace ${deadLeaver}\`.`,

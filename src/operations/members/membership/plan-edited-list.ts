@@ -49,11 +49,7 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
  * Returns undefined if no list was edited.
  * @throws DcosctlError REFUSED, with the steps that would be safe
  */
-export async function planEditedList(
-  ctx: ClusterContext,
-  flags: MembershipFlags,
-  operatorName: string,
-): Promise<DcosPlan | undefined> {
+export async function planEditedList(ctx: ClusterContext, flags: MembershipFlags): Promise<DcosPlan | undefined> {
   const { members = [], cluster } = ctx.file
   const editedSetup = await findEditedSetup(ctx)
   if (!editedSetup) return undefined
@@ -115,7 +111,6 @@ export async function planEditedList(
     survey,
     { ...listChange, title: `Apply the edited list of servers of ${cluster.name}`, editsByNode, newMachines: [] },
     flags,
-    operatorName,
   )
 }
 

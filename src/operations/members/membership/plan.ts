@@ -43,11 +43,7 @@ interface Joiner {
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
-export async function planMembershipChange(
-  ctx: ClusterContext,
-  request: MembershipRequest,
-  operatorName: string,
-): Promise<DcosPlan> {
+export async function planMembershipChange(ctx: ClusterContext, request: MembershipRequest): Promise<DcosPlan> {
   if (!request.reason && !request.plan)
     throw usageError('A change of members needs a reason, for the journal.', suggest`say why:  --reason '…'`)
   const { members = [] } = ctx.file
@@ -88,7 +84,7 @@ export async function planMembershipChange(
     editsByNode: new Map(joiners.flatMap(({ change, edit }) => (edit ? [[change.server.name, edit] as const] : []))),
   }
   const newMachines = await planNewMachines(ctx, survey, [...listChange.editsByNode.keys()], request['install-command'])
-  return planChanges(ctx, survey, { ...listChange, newMachines }, request, operatorName)
+  return planChanges(ctx, survey, { ...listChange, newMachines }, request)
 }
 
 function describeChange(joinerNames: readonly NodeName[], leaverNames: readonly NodeName[], cluster: string): string {

@@ -13,23 +13,21 @@ import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { type DcosSettings, parseDcosSettings } from '../../../cluster/dcos/parse-config-yaml.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import type { AcceptedRisk, NodeName } from '../../../plan/types.ts'
+import type { Risk } from '../../../plan/risks.ts'
+import type { NodeName } from '../../../plan/types.ts'
 import { bootstrapHostPathSchema, webUrlSchema } from '../../../plan/values.ts'
-import type { RiskAcceptanceChecker } from '../risks.ts'
 
 interface ComparedSettings {
   /** The new settings or, if they can't be read, the running ones. */
   readonly settings: DcosSettings
   readonly changedKeys: readonly string[]
-  readonly doubts: readonly string[]
-  readonly risks: readonly AcceptedRisk[]
+  readonly risks: readonly Risk[]
 }
 
-/** @throws DcosctlError REFUSED for a dangerous change or an unreadable file, unless the operator has accepted it */
+/** @throws DcosctlError REFUSED for a bootstrap_url that nodes can't use */
 export function compareSettings(
   newConfigFile: { readonly path: string; readonly contents: Buffer },
   liveConfig: { readonly master: NodeName; readonly text: string },
-  acceptRisk: RiskAcceptanceChecker,
 ): ComparedSettings {
   const parseErrorMessages: string[] = []
   const tryParseSettings = (configBytes: Buffer, configLabel: string) => {
@@ -52,21 +50,21 @@ export function compareSettings(
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showConfigCommand}`,
     ]
-    const acceptedRisk = acceptRisk('uncompared-config', 'unknown', doubt, ...suggestions)
-    return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [acceptedRisk] }
+    const risk: Risk = { name: 'uncompared-config', extent: 'unknown', description: doubt, ways: suggestions }
+    return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], risks: [risk] }
   }
   const changedSettingKeys = listChangedSettings(liveSettings, settings)
-  const acceptances = changedSettingKeys.flatMap(changedSettingKey => {
+  const risks = changedSettingKeys.flatMap(changedSettingKey => {
     const unsafeReason = explainUnsafeSettingChange(changedSettingKey)
     if (unsafeReason === undefined) return []
-    return acceptRisk(
-      `changed-${changedSettingKey}`,
-      [changedSettingKey],
-      `config.yaml changes ${changedSettingKey}: ${unsafeReason}.`,
-      suggest`see what runs now:  ${showConfigCommand}`,
-    )
+    return {
+      name: `changed-${changedSettingKey}`,
+      extent: [changedSettingKey],
+      description: `config.yaml changes ${changedSettingKey}: ${unsafeReason}.`,
+      ways: [suggest`see what runs now:  ${showConfigCommand}`],
+    }
   })
-  return { settings, changedKeys: changedSettingKeys, doubts: [], risks: acceptances }
+  return { settings, changedKeys: changedSettingKeys, risks }
 }
 
 interface ComparedScripts {

@@ -19,13 +19,9 @@ import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../../cluster/discovery/sample-agents.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
+import type { Risk } from '../../../plan/risks.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import {
-  type AcceptRiskFlagValues,
-  checkUpgradePath,
-  createRiskAcceptanceChecker,
-  type RiskAcceptanceChecker,
-} from '../risks.ts'
+import { type AcceptRiskFlagValues, checkUpgradePath } from '../risks.ts'
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
 import { compareNodeDetectScriptsWithGenconf, compareSettings } from './compare-settings.ts'
 
@@ -40,15 +36,10 @@ export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
  * Returns the plan for `upgrade prepare`.
  * @throws DcosctlError USAGE or REFUSED; OperationError
  */
-export async function planUpgradePrepare(
-  ctx: ClusterContext,
-  flags: UpgradePrepareFlags,
-  operatorName: string,
-): Promise<DcosPlan> {
+export async function planUpgradePrepare(ctx: ClusterContext, flags: UpgradePrepareFlags): Promise<DcosPlan> {
   const { to } = flags
   const genconfPath = getGenconfPath(ctx)
   const installerPath = validateBootstrapPath(flags.installer)
-  const accept = createRiskAcceptanceChecker(flags, operatorName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const nodeVersions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
   const [fromVersion = to, ...otherVersions] = new Set(nodeVersions.filter(nodeVersion => nodeVersion !== to))
@@ -58,7 +49,7 @@ export async function planUpgradePrepare(
       `The nodes don't run one version: ${formatShortList([fromVersion, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
-  const upgradePathRisks = checkUpgradePath(fromVersion, to, accept)
+  const upgradePathRisks = checkUpgradePath(fromVersion, to)
 
   const { variant, installerSha256, config: configBytes } = await inspectBootstrapHost(ctx, genconfPath, installerPath)
   const runOnMaster = (shellScript: string) =>
@@ -67,17 +58,18 @@ export async function planUpgradePrepare(
   if (liveDcosEdition && variant && liveDcosEdition !== variant)
     throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveDcosEdition} DC/OS.`)
   const editionDoubt = `${master.name} does not say which edition it runs, so the installer may be of the other one.`
-  const editionRisks = liveDcosEdition ? [] : [accept('unknown-edition', 'unknown', editionDoubt)]
+  const editionRisks: Risk[] = liveDcosEdition
+    ? []
+    : [{ name: 'unknown-edition', extent: 'unknown', description: editionDoubt }]
 
   const liveConfigYaml = await runOnMaster(readInstalledConfigYamlScript)
   const settingsComparison = compareSettings(
     { path: `${genconfPath}/config.yaml`, contents: configBytes },
     { master: master.name, text: liveConfigYaml },
-    accept,
   )
   const { settings, changedKeys } = settingsComparison
   const detectScriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconfPath, settings)
-  const hostReadinessFindings = await checkHosts(ctx, to, settings, accept)
+  const hostReadinessFindings = await checkHosts(ctx, to, settings)
 
   return buildPrepareBundlePlan({
     cluster,
@@ -95,11 +87,10 @@ export async function planUpgradePrepare(
     changedKeys,
     warnings: [
       ...(variant ? [] : [`${installerPath} is a custom build. Make sure that it is of the cluster's edition.`]),
-      ...settingsComparison.doubts,
       ...detectScriptComparison.changeNotes,
       ...hostReadinessFindings.doubts,
     ],
-    accepted: [...upgradePathRisks, ...editionRisks, ...settingsComparison.risks, ...hostReadinessFindings.risks],
+    risks: [...upgradePathRisks, ...editionRisks, ...settingsComparison.risks, ...hostReadinessFindings.risks],
   })
 }
 
@@ -134,7 +125,7 @@ async function inspectBootstrapHost(ctx: ClusterContext, genconfPath: string, in
   }
 }
 
-async function checkHosts(ctx: ClusterContext, to: string, dcosSettings: DcosSettings, accept: RiskAcceptanceChecker) {
+async function checkHosts(ctx: ClusterContext, to: string, dcosSettings: DcosSettings) {
   const { agents: sample, sampleNote } = await sampleAgents(ctx)
   const wants = {
     version: to,
@@ -159,8 +150,15 @@ async function checkHosts(ctx: ClusterContext, to: string, dcosSettings: DcosSet
   return {
     risks:
       blockers.length > 0
-        ? [accept('unfit-hosts', blockers, message, suggest`see what to do:  dcosctl check --all`)]
+        ? [
+            {
+              name: 'unfit-hosts',
+              extent: blockers,
+              description: message,
+              ways: [suggest`see what to do:  dcosctl check --all`],
+            },
+          ]
         : [],
-    doubts: [...blockers, ...describeFindings('doubts'), ...(sampleNote ? [`Hosts: ${sampleNote}.`] : [])],
+    doubts: [...describeFindings('doubts'), ...(sampleNote ? [`Hosts: ${sampleNote}.`] : [])],
   }
 }

@@ -122,6 +122,6 @@ function listRisks({ id, flags: { accept } }: Command.Loadable): readonly string
 function listRisksOfBundles(): readonly string[] {
   const files = ['src/operations/upgrade/risks.ts', ...listFiles('src/operations/upgrade/bundle', '.ts')]
   return files
-    .flatMap(path => [...page(path).text.matchAll(/\baccept(?:Risk)?\(\s*['`](.+?)['`]/g)])
+    .flatMap(path => [...page(path).text.matchAll(/\bname: ['`](.+?)['`],\s+extent:/g)])
     .map(([, name = '']) => name.replace(/\$\{.*\}/, 'SETTING'))
 }

@@ -78,7 +78,7 @@ export const containerMutations: readonly Mutation[] = [
     'backup-first',
     'A restart with a command takes a backup if it may lose a volume.',
     'src/operations/members/plan-restart.ts',
-    'accepted.length > 0 ? await',
+    'risks.length > 0 ? await',
     'false ? await',
     'test/unit/operations/members/plans.test.ts',
   ),

@@ -23,9 +23,10 @@ import { describeContainerTrial } from '../../../../src/operations/members/trial
 import { listOnlyVoterLines } from '../../../../src/operations/members/trial/try-start.ts'
 import { parseUpgradeRequest } from '../../../../src/operations/members/upgrade-request.ts'
 import { parseContainerLog } from '../../../../src/operations/nodes/server-log.ts'
-import { createRiskAcceptanceChecker } from '../../../../src/operations/upgrade/risks.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { riskNote } from '../../../../src/plan/risks.ts'
 import { pinContainers, withContainerLocations } from '../../../../src/runs/plan-nodes.ts'
+import { accepting } from '../../../utils/consent.ts'
 import fc from '../../../utils/fast-check.ts'
 import { fakeEnsemble, processLine, usualProcess } from './fake-ensemble.ts'
 
@@ -201,8 +202,6 @@ describe('it is not stopped', () => {
   })
 })
 
-const accepting = (...accept: string[]) => createRiskAcceptanceChecker({ accept, reason: 'a test' }, 'ann')
-
 function containerEnsemble() {
   const { ctx } = fakeEnsemble()
   return { ...ctx, file: { ...ctx.file, members: [member] } }
@@ -213,7 +212,7 @@ describe('what belongs to its compose file is refused', () => {
     const ctx = containerEnsemble()
 
     expect(() => parseUpgradeRequest(ctx.file, { to: '3.9.5', archive: 'a.tgz' })).toThrow('whose image')
-    await expect(planConfigure(ctx, { names: ['zk1'], set: ['tickTime=1000'], reason: 'a' }, 'ann')).rejects.toThrow(
+    await expect(planConfigure(ctx, { names: ['zk1'], set: ['tickTime=1000'], reason: 'a' })).rejects.toThrow(
       'whose settings',
     )
     await expect(surveyEnsemble(ctx, [])).rejects.toThrow('whose list of members')
@@ -223,17 +222,16 @@ describe('what belongs to its compose file is refused', () => {
     const ctx = containerEnsemble()
     ctx.setupAtLogin?.set('zk1', setupIn(compose, '/elsewhere'))
 
-    await expect(assessInstallCommand(ctx, accepting('anonymous-volumes'), [], ['zk1'])).rejects.toThrow(
-      '/elsewhere is on no volume',
-    )
+    await expect(assessInstallCommand(ctx, [], ['zk1'])).rejects.toThrow('/elsewhere is on no volume')
   })
 })
 
 test("the operator's command needs an acceptance for an anonymous volume, or the commands that move the data", async () => {
   const ctx = containerEnsemble()
-  const assess = (dataDir: string, ...accept: string[]) => {
+  const assess = async (dataDir: string, ...accept: string[]) => {
     ctx.setupAtLogin?.set('zk1', setupIn(compose, dataDir))
-    return assessInstallCommand(ctx, accepting(...accept), [], ['zk1'])
+    const { risks } = await assessInstallCommand(ctx, [], ['zk1'])
+    return accepting({ notes: risks.map(riskNote), accepted: [] }, ...accept)
   }
 
   const refusal = await assess('/logs').catch(error => error)
@@ -243,7 +241,7 @@ test("the operator's command needs an acceptance for an anonymous volume, or the
   )
   expect(await assess('/logs', 'anonymous-volumes')).toMatchObject({
     accepted: [{ what: 'anonymous-volumes' }],
-    notes: [{ topic: 'loss', text: refusal.message }, {}],
+    notes: [{ topic: 'loss', text: refusal.message }],
   })
   expect((await assess('/data')).accepted).toEqual([])
 })

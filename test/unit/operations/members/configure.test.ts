@@ -1,16 +1,27 @@
 // What `node configure` and its rollback plan and refuse.
+
 import { describe, expect, test } from 'vitest'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
-import { type ConfigureFlags, planConfigure } from '../../../../src/operations/members/configure/plan.ts'
+import {
+  type ConfigureFlags,
+  planConfigure as planConfigureAlone,
+} from '../../../../src/operations/members/configure/plan.ts'
 import { parseWantedSettings, warnOfUnknownKeys } from '../../../../src/operations/members/configure/request.ts'
-import { planEnsembleRollback, suggestRollback } from '../../../../src/operations/members/plan-rollback.ts'
+import {
+  planEnsembleRollback as planEnsembleRollbackAlone,
+  suggestRollback,
+} from '../../../../src/operations/members/plan-rollback.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { asCommand } from '../../../utils/as-command.ts'
 import { noteTexts, reportTexts, summaryNotes } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
+
+const planConfigure = asCommand(planConfigureAlone)
+const planEnsembleRollback = asCommand(planEnsembleRollbackAlone)
 
 /** zk1 leads. */
 function ensemble(size = 3) {

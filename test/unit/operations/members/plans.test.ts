@@ -11,9 +11,12 @@ import type { RunEvent } from '../../../../src/engine/events.ts'
 import { listRemainingParts } from '../../../../src/engine/resume-point.ts'
 import { createInitialRunState, replayRunEvents } from '../../../../src/engine/state.ts'
 import { chooseNextMember } from '../../../../src/operations/members/order.ts'
-import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
-import { planEnsembleRollback } from '../../../../src/operations/members/plan-rollback.ts'
-import { planEnsembleRehearsal, planEnsembleUpgrade } from '../../../../src/operations/members/plan-upgrade.ts'
+import { planMemberRestart as planMemberRestartAlone } from '../../../../src/operations/members/plan-restart.ts'
+import { planEnsembleRollback as planEnsembleRollbackAlone } from '../../../../src/operations/members/plan-rollback.ts'
+import {
+  planEnsembleRehearsal,
+  planEnsembleUpgrade as planEnsembleUpgradeAlone,
+} from '../../../../src/operations/members/plan-upgrade.ts'
 import {
   restartMemberHandler,
   runInstallCommandHandler,
@@ -28,11 +31,16 @@ import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcom
 import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loose-ends.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { asCommand } from '../../../utils/as-command.ts'
 import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
 import { archiveOf } from './archives.ts'
+
+const planMemberRestart = asCommand(planMemberRestartAlone)
+const planEnsembleUpgrade = asCommand(planEnsembleUpgradeAlone)
+const planEnsembleRollback = asCommand(planEnsembleRollbackAlone)
 
 vi.mock('node:timers/promises', { spy: true })
 
@@ -209,7 +217,7 @@ test('the restart of a standalone server is an outage, accepted by name', async 
   const { ctx } = ensemble('3.8.6', 1)
 
   await expect(planMemberRestart(ctx, ['zk1'], { reason: 'x' }, 'ann')).rejects.toMatchObject({
-    next: ["accept the outage:  --accept outage --reason '…'"],
+    next: ['if you accept that, add:  --accept outage'],
   })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
   expect(plan.accepted).toEqual([

@@ -8,11 +8,7 @@ import {
   findVersionStepNeeds,
   type ServerFacts,
 } from '../../../../src/operations/members/version-steps.ts'
-import { createRiskAcceptanceChecker } from '../../../../src/operations/upgrade/risks.ts'
 import { aclVector, buffer, int, logFile, snapshotFile, string } from '../../formats/zookeeper/write-files.ts'
-
-const acceptsNothing = createRiskAcceptanceChecker({}, 'ann')
-const acceptsSkips = createRiskAcceptanceChecker({ accept: ['undocumented-path'], reason: 'tried' }, 'ann')
 
 test.each([
   ['3.4.6', '3.4.14'],
@@ -26,7 +22,7 @@ test.each([
   ['3.8.0', '3.8.4'],
   ['3.7.2', '3.8.4'],
 ])('%s to %s needs no acceptance', (from, to) => {
-  expect(checkVersionStep(from, to, acceptsNothing)).toEqual([])
+  expect(checkVersionStep(from, to)).toEqual([])
 })
 
 test.each([
@@ -36,16 +32,8 @@ test.each([
   ['3.4.5', '3.5.10', 'upgrade to 3.4.14 first'],
   ['3.8.6', '3.10.0', 'upgrade to 3.9.6 first'],
 ])('%s to %s is a skip that must be accepted', (from, to, advice) => {
-  expect(() => checkVersionStep(from, to, acceptsNothing)).toThrow(
-    expect.objectContaining({ next: expect.arrayContaining([advice]) }),
-  )
-  expect(checkVersionStep(from, to, acceptsSkips)).toEqual([
-    {
-      what: 'undocumented-path',
-      by: 'ann',
-      reason: 'tried',
-      losses: [{ what: '--accept undocumented-path', items: [`${from} to ${to}`] }],
-    },
+  expect(checkVersionStep(from, to)).toMatchObject([
+    { name: 'undocumented-path', extent: [`${from} to ${to}`], ways: [advice] },
   ])
 })
 
@@ -54,14 +42,11 @@ test.each([
   ['3.8.6', '3.9.2', 'ZOOKEEPER-4846'],
   ['3.4.14', '3.5.6', 'go to 3.5.10'],
 ])('%s to %s brings a known bug, which must be accepted by name', (from, to, says) => {
-  const acceptsBug = createRiskAcceptanceChecker({ accept: ['known-bug'], reason: 'Kafka has it' }, 'ann')
-
-  expect(() => checkVersionStep(from, to, acceptsSkips)).toThrow(says)
-  expect(checkVersionStep(from, to, acceptsBug)).toMatchObject([{ what: 'known-bug' }])
+  expect(checkVersionStep(from, to)).toMatchObject([{ name: 'known-bug', description: expect.stringContaining(says) }])
 })
 
 test('a downgrade is refused, whatever is accepted', () => {
-  expect(() => checkVersionStep('3.9.5', '3.8.6', acceptsSkips)).toThrow('3.8.6 is older than 3.9.5')
+  expect(() => checkVersionStep('3.9.5', '3.8.6')).toThrow('3.8.6 is older than 3.9.5')
 })
 
 function needs(version: string, to: string, facts: Partial<ServerFacts> = {}, settings: Record<string, string> = {}) {

@@ -1,19 +1,26 @@
 // @module-tag heavy
 // Preparing a bundle and serving it: the plans, and the scripts in a real shell.
+
 import { describe, expect, test } from 'vitest'
 import { hashUpgradeScriptPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { listPreparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
-import { planUpgradePrepare, type UpgradePrepareFlags } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
+import {
+  planUpgradePrepare as planUpgradePrepareAlone,
+  type UpgradePrepareFlags,
+} from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
 import { protectServedFilesHandler, serveBundleHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { replanAndCompare } from '../../../../src/runs/saved-plan.ts'
+import { asCommand } from '../../../utils/as-command.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
+
+const planUpgradePrepare = asCommand(planUpgradePrepareAlone)
 
 const needs = unless(notInstalled(['bash', 'xz', 'flock', 'timeout', 'sha256sum']))
 const context = {
@@ -160,6 +167,7 @@ describe('the plan', needs, () => {
     ])
     expect(noteTexts(plan).slice(1)).toEqual([
       'config.yaml changes these settings: exhibitor_admin_password, mesos_agent_work_dir.',
+      'config.yaml changes mesos_agent_work_dir: Mesos would start without its data.',
       expect.stringMatching(/^m3: kernel/),
       expect.stringMatching(/^a1: .* coreos/),
       expect.stringMatching(/^a1: .* not 1.13.1/),

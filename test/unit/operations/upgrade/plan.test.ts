@@ -7,16 +7,19 @@ import { openObjectSource } from '../../../../src/backup/objects/open-and-decode
 import * as lock from '../../../../src/cluster/lock/lock-holder.ts'
 import { askHealthChecks } from '../../../../src/health/checklist/ask-in-parallel.ts'
 import { basicHealthChecks } from '../../../../src/health/checks/basic.ts'
-import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
+import { planUpgrade as planUpgradeAlone, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
 import { getNoteText } from '../../../../src/plan/notes.ts'
 import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { asCommand } from '../../../utils/as-command.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { summaryNotes } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 import { takeBackupAt } from '../../store/history.ts'
+
+const planUpgrade = asCommand(planUpgradeAlone)
 
 const url = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
 const scriptFor = (from: string, to: string, packages = '') =>

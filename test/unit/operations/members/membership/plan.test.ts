@@ -16,18 +16,25 @@ import {
   listServerListEdits,
 } from '../../../../../src/operations/members/membership/list-edits.ts'
 import { identifyMachine } from '../../../../../src/operations/members/membership/new-machine.ts'
-import { type MembershipRequest, planMembershipChange } from '../../../../../src/operations/members/membership/plan.ts'
-import { planEditedList } from '../../../../../src/operations/members/membership/plan-edited-list.ts'
-import { getOpenRisks } from '../../../../../src/operations/restore/risks.ts'
+import {
+  type MembershipRequest,
+  planMembershipChange as planMembershipChangeAlone,
+} from '../../../../../src/operations/members/membership/plan.ts'
+import { planEditedList as planEditedListAlone } from '../../../../../src/operations/members/membership/plan-edited-list.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
+import { type ConsentFlags, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
+import { asCommand } from '../../../../utils/as-command.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
 import { shellWith, writeFiles } from '../shell.ts'
 import { server } from './quorum-model.ts'
+
+const planMembershipChange = asCommand(planMembershipChangeAlone)
+const planEditedList = asCommand(planEditedListAlone)
 
 vi.mock('../../../../../src/operations/members/membership/new-machine.ts', { spy: true })
 
@@ -51,7 +58,7 @@ async function ensemble(size: number) {
     prints(id: number, words: string, stdout: string) {
       fake.member(id).answer = script => (script.includes(words) ? { exit: 0, stdout, stderr: '' } : undefined)
     },
-    plan: (request: Partial<MembershipRequest>) =>
+    plan: (request: Partial<MembershipRequest> & ConsentFlags) =>
       fake.logIn().then(() => planMembershipChange(ctx, { add: [], remove: [], reason: 'test', ...request }, 'ann')),
     planRestart: () => fake.logIn().then(() => planEditedList(ctx, { reason: 'test' }, 'ann')),
     ask: (check: Check, isRetry = false) =>
@@ -92,12 +99,10 @@ describe('a removal', () => {
   })
 
   test('that is only shown knows which acceptance its run would lack', async () => {
-    const { plan, member, ctx } = await ensemble(3)
+    const { plan, member } = await ensemble(3)
     member(2).process = undefined
-    await plan({ remove: ['zk2'], plan: true, accept: ['outage'] })
-    expect([...getOpenRisks(ctx).keys()]).toEqual([])
-    await plan({ remove: ['zk2'], plan: true })
-    expect([...getOpenRisks(ctx).keys()]).toEqual(['outage'])
+    expect(listMissingAcceptances(await plan({ remove: ['zk2'], plan: true, accept: ['outage'] }))).toEqual([])
+    expect(listMissingAcceptances(await plan({ remove: ['zk2'], plan: true }))).toEqual(['outage'])
   })
 
   test('needs an acceptance for an outage, and offers the old address of a dead server first', async () => {
