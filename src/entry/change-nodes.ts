@@ -21,7 +21,7 @@ export const runNodeRestart = (
 ) =>
   planAndRun(command, flags, (ctx, options) => {
     if (options.installCommand !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', '--install-command')
-    return getRolloutStrategy(ctx).planRestart(ctx, options, whoami().user)
+    return getRolloutStrategy(ctx).planRestart(ctx, options)
   })
 
 const ensureKeyForBackup =

@@ -10,7 +10,7 @@ import type { ConfigFlag, StoreFlags } from '../cluster/context/open-store.ts'
 import { withChosenStore } from '../cluster/context/stores.ts'
 import { withCluster } from '../cluster/open.ts'
 import { loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
-import type { AcceptRiskFlagValues } from '../operations/upgrade/risks.ts'
+import type { ConsentFlags } from '../plan/consent.ts'
 
 export async function runBackupDiff(
   command: BaseCommand,
@@ -39,7 +39,7 @@ export async function runBackupVerify(command: BaseCommand, name: string | undef
   return json
 }
 
-interface ExtractFlags extends StoreFlags, Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
+interface ExtractFlags extends StoreFlags, Pick<ConsentFlags, 'accept' | 'reason'> {
   readonly to: string
   readonly 'age-identity'?: string | undefined
   readonly 'no-unpack': boolean

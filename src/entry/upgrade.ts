@@ -2,7 +2,6 @@
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
-import { whoami } from '../cli/whoami.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
@@ -30,7 +29,7 @@ export async function runUpgrade(command: RunCommand, { planFile, ...options }: 
     const plan = savedPlan
       ? await replanAndCompare(ctx, savedPlan, options.installCommand)
       : await planOrRefuseOnce(ctx.file.cluster.name, options, attempt =>
-          getRolloutStrategy(ctx).planUpgrade(ctx, attempt, whoami().user),
+          getRolloutStrategy(ctx).planUpgrade(ctx, attempt),
         )
     return showOrRunPlan(command, ctx, plan, options, () => ensureSigningKey(ctx, command.printNote))
   })

@@ -25,7 +25,7 @@ export async function reportWhetherUpgradeCanStart(
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage', taskLossRisk], reason: 'only asked' }
   const plan = async () => {
     const isNamed = (scriptUrl ?? ctx.file.upgrade.scriptUrl) !== undefined
-    return planUpgrade(ctx, { ...flags, to: isNamed ? undefined : (await findPreparedScript(ctx))?.to }, 'nobody')
+    return planUpgrade(ctx, { ...flags, to: isNamed ? undefined : (await findPreparedScript(ctx))?.to })
   }
   const {
     blockers: obstacles,

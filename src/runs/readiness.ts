@@ -9,7 +9,6 @@ import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { RunState } from '../engine/state.ts'
 import { findWindowBlocker } from '../engine/window.ts'
-import { getOpenRisks } from '../operations/restore/risks.ts'
 import { type Check, getCheckTraits } from '../plan/checks.ts'
 import { listMissingAcceptances, listWaysOn } from '../plan/consent.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -98,22 +97,19 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
       remedy: offersOverride(remedy) ? null : (remedy ?? null),
     }))
   const ways = listWaysOn(plan)
-  const openRisks = [...getOpenRisks(ctx), ...listMissingAcceptances(plan).map(name => [name, ways] as const)].map(
-    ([name, choices]) => ({
-      id: 'risk',
-      says: `The risk ${name} is not accepted.`,
-      remedy: choices[0] ?? suggest`read the plan, then accept it:  --accept ${name} --reason '…'`,
-    }),
-  )
+  const openRisks = listMissingAcceptances(plan).map(name => ({
+    id: 'risk',
+    says: `The risk ${name} is not accepted.`,
+    remedy: ways[0] ?? null,
+  }))
   const lateness = findWindowBlocker(plan, Date.now())
   const remedy = suggest`give it a later end:  --until TIME`
   const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
   const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
-  const choices = [...getOpenRisks(ctx).values(), ways].flat()
   return {
     blockers: [...blockers, ...openRisks, ...window],
     warnings: [...new Set(warnings), ...warnOfCertificateEndInRun(ctx, plan)],
-    choices,
+    choices: ways,
     waits,
   }
 }

@@ -295,5 +295,5 @@ async function planFrom(
     return planEnsembleUpgrade(ctx, { to: planOptions.to, archive, sha512, installCommand })
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
-  return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan }, whoami().user)
+  return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan })
 }

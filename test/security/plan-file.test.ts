@@ -32,7 +32,7 @@ describe('an upgrade from a saved plan', () => {
   async function saved(change: (text: string) => string = text => text) {
     const fake = fakeContext({ store: createDirectoryStore(scratch()), agents: 1 })
     for (const name of ['m1', 'm2', 'm3', 'a1']) Object.assign(fake.node(name), { script: scriptText })
-    const made = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+    const made = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' })
     const plan = { ...made, release: dcosctlVersion }
     const path = join(scratch(), 'plan.json')
     const text = JSON.stringify(plan)

@@ -9,11 +9,11 @@ import { readSecret } from '../../cluster/config/secret-source.ts'
 import { durationToSeconds } from '../../cluster/config/time-limits.ts'
 import { refuseForContainers } from '../../cluster/ensemble/container/refusals.ts'
 import type { PinnedArchive } from '../../plan/actions/member.ts'
+import type { ConsentFlags } from '../../plan/consent.ts'
 import { installCommandSchema, sha512Schema, webUrlSchema, zookeeperVersionSchema } from '../../plan/values.ts'
-import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
 import { isWebUrl } from './archive.ts'
 
-export interface EnsembleUpgradeFlags extends AcceptRiskFlagValues {
+export interface EnsembleUpgradeFlags extends ConsentFlags {
   readonly to?: string | undefined
   readonly archive?: string | undefined
   readonly sha512?: string | undefined

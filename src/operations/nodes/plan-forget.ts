@@ -17,6 +17,7 @@ import {
   findUnreachableAgents,
   type UnreachableAgent,
 } from '../../cluster/discovery/unreachable-agents.ts'
+import type { ConsentFlags } from '../../plan/consent.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
@@ -24,9 +25,8 @@ import { withExtent } from '../../plan/risks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { withVolumesOfAgent } from '../apps/lost-volumes.ts'
-import type { AcceptRiskFlagValues } from '../upgrade/risks.ts'
 
-export interface ForgetAgentFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
+export interface ForgetAgentFlags extends Pick<ConsentFlags, 'accept' | 'reason'> {
   readonly identity?: string | undefined
 }
 

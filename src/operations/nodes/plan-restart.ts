@@ -5,7 +5,7 @@ import {
   buildRollingDcosRestartPlan,
   type RestartServiceOptions,
 } from '../../../runbooks/restart-nodes.ts'
-import { refusedError, toAcceptFlag, usageError } from '../../base/errors.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -25,8 +25,8 @@ import { describeLockHolder, findLockHolder } from '../../cluster/lock/lock-hold
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { withExtent } from '../../plan/risks.ts'
-import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
+import { type Risk, riskNote } from '../../plan/risks.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from '../upgrade/task-loss.ts'
 import { type NodeSelection, resolveNodeSelection } from './choose-nodes.ts'
@@ -38,7 +38,13 @@ export interface NodeRestartFlags extends NodeSelection {
   readonly accept?: readonly string[] | undefined
 }
 
-const outage = 'single-master-outage'
+const outageRisk: Risk = {
+  name: 'single-master-outage',
+  extent: 1,
+  description:
+    'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
+  topic: 'stop',
+}
 
 /** @throws DcosctlError USAGE */
 export function getRestartReason({ reason, plan: isPlanOnly }: NodeRestartFlags): string {
@@ -50,19 +56,14 @@ export function getRestartReason({ reason, plan: isPlanOnly }: NodeRestartFlags)
  * Returns the plan for `node restart`, without changing anything.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planNodeRestart(
-  ctx: ClusterContext,
-  flags: NodeRestartFlags,
-  userName: string,
-): Promise<DcosPlan> {
+export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFlags): Promise<DcosPlan> {
   if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service)
   const reason = getRestartReason(flags)
   const selectedNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
   const chosenMasters = allMasters.filter(masterName => selectedNodes.has(masterName))
-  const outageAcceptances =
-    chosenMasters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
+  const risks = chosenMasters.length > 0 && allMasters.length === 1 ? [outageRisk] : []
   const [ledServicesByNode, allAgents, marathonFacts] = await Promise.all([
     findLeadersByMaster(ctx, chosenMasters.length === 1 ? chosenMasters[0] : undefined),
     discoverAgents(ctx),
@@ -88,10 +89,11 @@ export async function planNodeRestart(
     reason,
     agentLimits: { ...file.upgrade.agents, soak: 0 },
     timeouts: getGateTimeouts(file),
-    accepted: [...outageAcceptances, ...taskLossPlan.accepted],
+    accepted: taskLossPlan.accepted,
     tasks: taskLossPlan.tasks,
   })
-  return addTimeEstimates(flags.agents ? await addSkippedAgentsNote(ctx, plan) : plan)
+  const withRisks = { ...plan, notes: [...plan.notes, ...risks.map(riskNote)] }
+  return addTimeEstimates(flags.agents ? await addSkippedAgentsNote(ctx, withRisks) : withRisks)
 }
 
 /** Refuses to restart an agent that Mesos rejects, because a restart doesn't help it. @throws DcosctlError REFUSED */
@@ -132,22 +134,6 @@ export const withVersions = <N extends { readonly name: NodeName }>(ctx: Cluster
       interruptedInstallSuggestion,
     )
   })
-
-/**
- * Returns the record that the operator accepted the outage of the only master.
- * @throws DcosctlError REFUSED without `--accept single-master-outage`
- */
-function requireOutageAcceptance(
-  { accept, reason: operatorReason }: NodeRestartFlags & { readonly reason: string },
-  operatorName: string,
-): AcceptedRisk {
-  if (accept?.includes(outage))
-    return withExtent({ what: outage, by: operatorName, reason: operatorReason }, { extent: 1 })
-  throw refusedError(
-    'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
-    suggest`accept the outage:  --accept ${outage}`,
-  ).withMissingFlags(toAcceptFlag(outage))
-}
 
 /**
  * Returns the plan that restarts one hung service on one node.

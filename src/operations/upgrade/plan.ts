@@ -40,7 +40,7 @@ export type UpgradeFlags = TaskLossFlags & ScriptFlags
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
+export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags): Promise<DcosPlan> {
   const ctx = withSurvey(base)
   const { file: clusterFile } = ctx
   assertScriptIsNamed(ctx, flags)

@@ -1,47 +1,8 @@
 // Risks of an upgrade that the operator has to accept by name, with `--accept`.
 
-import { refusedError, toAcceptFlag } from '../../base/errors.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { refusedError } from '../../base/errors.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
-import type { Extent } from '../../plan/losses.ts'
 import type { Risk } from '../../plan/risks.ts'
-import { withExtent } from '../../plan/risks.ts'
-import type { Acceptance, AcceptedRisk } from '../../plan/types.ts'
-
-export interface AcceptRiskFlagValues {
-  readonly accept?: readonly string[] | undefined
-  readonly reason?: string | undefined
-  /** Risks that were already accepted in a saved plan, with their reasons. */
-  readonly accepted?: readonly Acceptance[] | undefined
-}
-
-/**
- * Returns the operator's acceptance of the risk `riskName`.
- * @throws DcosctlError REFUSED with `refusalMessage` and `alternativeSuggestions`, if it was not accepted
- */
-export type RiskAcceptanceChecker = (
-  riskName: string,
-  extent: Extent,
-  refusalMessage: string,
-  ...alternativeSuggestions: readonly Suggestion[]
-) => AcceptedRisk
-
-export const createRiskAcceptanceChecker =
-  (flags: AcceptRiskFlagValues, userName: string): RiskAcceptanceChecker =>
-  (riskName, extent, refusalMessage, ...alternatives) => {
-    const priorAcceptance = flags.accepted?.find(savedAcceptance => savedAcceptance.what === riskName)
-    if (priorAcceptance) return withExtent(priorAcceptance, { extent })
-    if (flags.accept?.includes(riskName) && flags.reason)
-      return withExtent({ what: riskName, by: userName, reason: flags.reason }, { extent })
-    const acceptSuggestionLabel = riskName.endsWith('outage')
-      ? 'accept the outage'
-      : `${alternatives.length > 0 ? 'or ' : ''}accept the risk`
-    throw refusedError(
-      refusalMessage,
-      ...alternatives,
-      suggest`${acceptSuggestionLabel}:  --accept ${riskName} --reason '…'`,
-    ).withMissingFlags(toAcceptFlag(riskName))
-  }
 
 /**
  * Returns the risk of an upgrade path that is not documented.

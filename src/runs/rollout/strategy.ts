@@ -25,9 +25,8 @@ interface RolloutStrategy {
   planRestart(
     ctx: ClusterContext,
     flags: NodeRestartFlags & Pick<EnsembleUpgradeFlags, 'installCommand'>,
-    operatorName: string,
   ): Promise<DcosPlan>
-  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, operatorName: string): Promise<DcosPlan>
+  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   planMaintenance(ctx: ClusterContext, flags: MaintainFlags, operatorName: string): Promise<DcosPlan>
   planRehearsal(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   /** Chooses among the nodes that run ZooKeeper. */

@@ -55,7 +55,7 @@ test('the plan of an upgrade has them for both backups', async () => {
     node(name).script =
       '#!/bin/bash\necho "ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node:"'
 
-  const plan = await planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/dcos_node_upgrade.sh' }, 'ana')
+  const plan = await planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/dcos_node_upgrade.sh' })
 
   expect(listActions(plan)).toMatchObject([
     { do: 'take-backup', encryption },

@@ -60,7 +60,7 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
 
   switch (positionals.slice(0, 2).join(' ')) {
     case 'upgrade':
-      return start(await strategy.planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }, 'ann'))
+      return start(await strategy.planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }))
     case 'node restart':
       return start(await strategy.planRestart(ctx, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
     case 'node maintain': {

@@ -38,7 +38,7 @@ function cluster(file = {}): FakeContext {
 }
 
 const planUpgrade = async ({ ctx }: FakeContext): Promise<DcosPlan> => ({
-  ...(await getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')),
+  ...(await getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' })),
   release: dcosctlVersion,
 })
 

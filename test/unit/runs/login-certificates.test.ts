@@ -29,7 +29,7 @@ test.each([
 ])('a plan warns of a certificate that ends first, in minutes: %j', async ({ left, estimate, window, warns }) => {
   vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined)
   const ctx = loggedInUntil(inMinutes(left))
-  const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] }, 'ann')
+  const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] })
   const estimates = listRollingParts(plan).flatMap(({ id }) =>
     estimate ? { of: id, nodes: 1, each: estimate * 60 } : [],
   )
@@ -45,7 +45,7 @@ test.each([
   [70, 0],
 ])('the trial of a schedule that starts in an hour, with %i minutes left, gives %i warnings', async (left, count) => {
   const ctx = loggedInUntil(inMinutes(left))
-  const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] }, 'ann')
+  const plan = await planNodeRestart(ctx, { names: ['a1'], reason: 'r', accept: ['task-loss'] })
   const print = vi.fn()
 
   await tryScheduledBackup(

@@ -84,7 +84,7 @@ test('a paused run is in the way of a change, but not of the one that ends it', 
 })
 
 test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
-  ['restart', ({ ctx }, flags) => planNodeRestart(ctx, { names: ['a1'], reason: 'r', ...flags }, 'ann')],
+  ['restart', ({ ctx }, flags) => planNodeRestart(ctx, { names: ['a1'], reason: 'r', ...flags })],
   [
     'maintenance',
     ({ ctx }, flags) =>

@@ -41,7 +41,7 @@ function cluster(file = {}): FakeContext {
 }
 
 const planUpgrade = ({ ctx }: FakeContext) =>
-  getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+  getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' })
 
 describe('a hook', () => {
   const run = (beforeNode: string, timeLimit = '1m', { signal } = new AbortController()) =>

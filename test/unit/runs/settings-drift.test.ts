@@ -14,7 +14,7 @@ async function started(fileKeys = {}) {
   const upgrade = { scriptUrl: 'http://ops:hunter2@bootstrap.example/first.sh' }
   const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { upgrade, ...fileKeys } })
   fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
-  const plan = await planUpgrade(fake.ctx, {}, 'ann')
+  const plan = await planUpgrade(fake.ctx, {})
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
   return { file: fake.ctx.file, state: createInitialRunState({ event: 'run-started', run: 'r1', plan, by }) }
 }

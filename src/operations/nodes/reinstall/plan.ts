@@ -28,6 +28,7 @@ import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-ag
 import { othersAreWellCheck } from '../../../cluster/gates/other-masters-healthy.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import type { ConsentFlags } from '../../../plan/consent.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { noDeactivationText, type Outages, planOutages } from '../../../plan/facts/outages.ts'
 import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
@@ -36,14 +37,13 @@ import type { NodeName } from '../../../plan/types.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
 import { withVolumesOfAgent } from '../../apps/lost-volumes.ts'
-import type { AcceptRiskFlagValues } from '../../upgrade/risks.ts'
 import { resolveNodeSelection } from '../choose-nodes.ts'
 import { discoverDrainOptions } from '../plan-drain.ts'
 import { findExhibitorTlsFilesInBackup } from './exhibitor-tls.ts'
 import { requireInstallerMatchesMasters } from './install-node.ts'
 import { fetchNodeDcosInventory, type NodeDcosInventory } from './inventory.ts'
 
-export interface ReinstallFlags extends Pick<AcceptRiskFlagValues, 'accept' | 'reason'> {
+export interface ReinstallFlags extends Pick<ConsentFlags, 'accept' | 'reason'> {
   readonly 'script-url'?: string | undefined
   readonly agent?: 'private' | 'public' | undefined
   readonly identity?: string | undefined

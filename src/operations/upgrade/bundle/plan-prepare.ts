@@ -17,17 +17,18 @@ import { discoverClusterWithAgents } from '../../../cluster/discovery/discover.t
 import { fetchHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../../cluster/discovery/sample-agents.ts'
+import type { ConsentFlags } from '../../../plan/consent.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import type { Risk } from '../../../plan/risks.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { type AcceptRiskFlagValues, checkUpgradePath } from '../risks.ts'
+import { checkUpgradePath } from '../risks.ts'
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
 import { compareNodeDetectScriptsWithGenconf, compareSettings } from './compare-settings.ts'
 
 const inspectBootstrapHostScript = readScript(import.meta, 'scripts/inspect-host.sh')
 
-export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
+export interface UpgradePrepareFlags extends ConsentFlags {
   readonly to: string
   readonly installer: string
 }

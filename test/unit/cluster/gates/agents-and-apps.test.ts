@@ -93,7 +93,7 @@ describe('agents-registered', () => {
     expect(await ask(fake)).toMatchObject({ well: true, saw: "2 active; a2 in maintenance, until Mesos' /machine/up" })
     expect(await getAgentsSummary(fake.ctx)).toMatchObject({ missing: [], inMaintenance: ['a2'] })
     await expect(planNodeActivate(fake.ctx, ['a2'])).rejects.toMatchObject(refused)
-    await expect(planNodeRestart(fake.ctx, { names: ['a2'], reason: 'r' }, 'ann')).rejects.toMatchObject(refused)
+    await expect(planNodeRestart(fake.ctx, { names: ['a2'], reason: 'r' })).rejects.toMatchObject(refused)
   })
 
   test('one that Mesos waits for after a change of leader is missed, though the cluster file does not name it', async () => {
@@ -245,7 +245,7 @@ describe('may-go-down, if no task ends', () => {
   test('what was missing before holds nothing back, more does', async () => {
     const fake = fakeContext()
     web({ tasksRunning: 1 })(fake)
-    const run = fakeRun(fake, await planNodeRestart(fake.ctx, { names: ['a2'], reason: 'test' }, 'ann'))
+    const run = fakeRun(fake, await planNodeRestart(fake.ctx, { names: ['a2'], reason: 'test' }))
 
     expect(await run.ask('agents/a2/tasks-survive')).toMatchObject({ well: true })
     web({ tasksRunning: 0 })(fake)

@@ -77,11 +77,7 @@ describe('before an agent goes down', () => {
     ])
     fake.node('a1').start.files[`${own}/frameworks/F1/framework.pid`] = ''
 
-    const plan = await planNodeRestart(
-      fake.ctx,
-      { names: ['a1'], masters: false, agents: false, reason: 'a test' },
-      'ann',
-    )
+    const plan = await planNodeRestart(fake.ctx, { names: ['a1'], masters: false, agents: false, reason: 'a test' })
 
     expect(firstList(plan)).toBeUndefined()
   })
@@ -123,7 +119,7 @@ describe('before an agent goes down', () => {
 
 describe('the plan', () => {
   const plan = (fake: FakeContext, flags: object = {}) =>
-    withConsent(planNodeRestart(fake.ctx, { names: ['a1'], reason: 'r', ...flags }, 'ann'), { reason: 'r', ...flags })
+    withConsent(planNodeRestart(fake.ctx, { names: ['a1'], reason: 'r', ...flags }), { reason: 'r', ...flags })
   const withJob = () => clusterWith([task('job'), task('elsewhere', { slave_id: '68f22737-S1' })], false)
 
   test('names the tasks that end, and does not run without an acceptance', async () => {

@@ -421,7 +421,7 @@ describe('the plan', () => {
   test('a restart also names the agent that it skips', async () => {
     const fake = cluster()
     fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00Z', deactivated: true })
-    const planned = await planNodeRestart(fake.ctx, { names: [], masters: false, agents: true, reason: 'test' }, 'ann')
+    const planned = await planNodeRestart(fake.ctx, { names: [], masters: false, agents: true, reason: 'test' })
     expect(reportTexts(planned)).toEqual([expect.stringMatching(/^Skipped, .*S9/)])
   })
 

@@ -1,4 +1,5 @@
 // Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
+
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
@@ -7,12 +8,13 @@ import type { StepContext } from '../../../../src/engine/ports.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { withConsent } from '../../../utils/consent.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const reason = 'new certificates'
-const plan = (fake = fakeContext(), ...names: readonly string[]) => planNodeRestart(fake.ctx, { names, reason }, 'ann')
+const plan = (fake = fakeContext(), ...names: readonly string[]) => planNodeRestart(fake.ctx, { names, reason })
 
 const rollings = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'rolling' ? [part] : []))
@@ -71,10 +73,10 @@ describe('the plan', () => {
 describe('is refused', () => {
   test('the only master, unless the outage is accepted', async () => {
     const fake = fakeContext({ masters: 1 })
-    await expect(plan(fake, 'm1')).rejects.toMatchObject({ code: 'REFUSED' })
+    await expect(withConsent(plan(fake, 'm1'))).rejects.toMatchObject({ code: 'REFUSED' })
 
     const accept = ['single-master-outage']
-    const accepted = await planNodeRestart(fake.ctx, { names: ['m1'], reason, accept }, 'ann')
+    const accepted = await withConsent(plan(fake, 'm1'), { reason, accept })
 
     expect(accepted.accepted).toEqual([
       {
@@ -191,7 +193,7 @@ test.each([
   const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m2').zookeeper = zookeeper
 
-  const { stages } = await planNodeRestart(fake.ctx, { names: ['m2'], service: 'zookeeper', reason }, 'ann')
+  const { stages } = await planNodeRestart(fake.ctx, { names: ['m2'], service: 'zookeeper', reason })
 
   const first = stages[0]?.parts[0]
   if (first?.kind !== 'gate' || first.check.ask !== 'service-answers') throw new Error('it must look first')

@@ -379,8 +379,8 @@ describe('serving', needs, () => {
       replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: { command: 'upgrade', scriptUrl } })
     host.node('m1').script = script
 
-    const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
-    const byHand = await planUpgrade(host.ctx, { scriptUrl: scriptUrl.replace(/\w{32}/, '0123') }, 'ops')
+    const usual = await planUpgrade(host.ctx, { scriptUrl })
+    const byHand = await planUpgrade(host.ctx, { scriptUrl: scriptUrl.replace(/\w{32}/, '0123') })
 
     expect(actionsOf(await again(usual)).at(-1)).toEqual(exchange)
     expect(actionsOf(byHand)).not.toContainEqual(exchange)
@@ -391,7 +391,7 @@ describe('serving', needs, () => {
     host.node('m1').script = script
     const urlFor = async (flags: object, inFile?: string) => {
       const file = { ...host.ctx.file, upgrade: { ...host.ctx.file.upgrade, scriptUrl: inFile } }
-      const { madeFrom } = await planUpgrade({ ...host.ctx, file }, flags, 'ops')
+      const { madeFrom } = await planUpgrade({ ...host.ctx, file }, flags)
       return madeFrom && 'scriptUrl' in madeFrom ? madeFrom.scriptUrl : expect.unreachable('the plan names no script')
     }
     const byHand = scriptUrl.replace(/\w{32}/, '0123')
@@ -407,7 +407,7 @@ describe('serving', needs, () => {
   test('a saved plan of 0.4.0 is refused for the step that protects the served files', async () => {
     const { host, scriptUrl, script } = await prepared()
     host.node('m1').script = script
-    const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
+    const usual = await planUpgrade(host.ctx, { scriptUrl })
     const stages = usual.stages
       .filter(({ id }) => id !== 'backup-2')
       .map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
@@ -427,7 +427,7 @@ describe('serving', needs, () => {
     for (const name of ['m1', 'm2', 'a1']) Object.assign(host.node(name), upgraded)
     host.node('m3').version = '2.2.1'
     await expect(planUpgradeFinish(host.ctx)).rejects.toThrow('installed on all masters')
-    expect(actionsOf(await planUpgrade(host.ctx, { scriptUrl }, 'ops'))).not.toContainEqual(exchange)
+    expect(actionsOf(await planUpgrade(host.ctx, { scriptUrl }))).not.toContainEqual(exchange)
 
     Object.assign(host.node('m3'), upgraded)
 

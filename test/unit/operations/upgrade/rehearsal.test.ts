@@ -75,7 +75,7 @@ test('it begins with the same checks as the upgrade', async () => {
   const firstChecks = ({ stages }: DcosPlan) =>
     stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check.ask] : [])) ?? []
   // The rehearsal's own step downloads the script.
-  const ofUpgrade = firstChecks(await planUpgrade(fake.ctx, flags, 'ann')).filter(ask => ask !== 'script-reachable')
+  const ofUpgrade = firstChecks(await planUpgrade(fake.ctx, flags)).filter(ask => ask !== 'script-reachable')
 
   expect(firstChecks(await planUpgradeRehearsal(fake.ctx, flags))).toEqual(expect.arrayContaining(ofUpgrade))
 })

@@ -92,7 +92,7 @@ interface Moment {
 export async function listMoments(): Promise<ReadonlyMap<string, Moment>> {
   const { ctx } = createScene()
   const scriptUrl = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
-  const plan = await getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl }, 'ann')
+  const plan = await getRolloutStrategy(ctx).planUpgrade(ctx, { scriptUrl })
   const by = { user: 'ann', host: 'control-1', pid: 1, token: 1 }
   const events: RunEvent[] = [{ event: 'run-started', run, plan, by }]
   const upgraded: string[] = []

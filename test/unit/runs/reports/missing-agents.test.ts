@@ -19,7 +19,7 @@ afterEach(() => void vi.unstubAllEnvs())
 
 test('a pause offers to remove agents that are down and not in the plan, but not drained ones', async () => {
   const fake = fakeContext()
-  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' })
   const since = '2026-11-20T02:11:00Z'
   fake.agent('a2').active = false
   fake.lost.push({ id: 'S8', since }, { id: 'S9', since, deactivated: true })
@@ -61,7 +61,7 @@ test.each([
 
 test('an unreachable agent that is not in the plan counts as down, unless the run was let pass with it', async () => {
   const fake = fakeContext()
-  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' })
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
   invalidateRequestCache(fake.ctx)
   const agents = plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
@@ -79,7 +79,7 @@ test('an unreachable agent that is not in the plan counts as down, unless the ru
 test('a restart of all agents, planned when Mesos listed none, names those that it has lost', async () => {
   const fake = fakeContext({ agents: 0 })
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
-  const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' })
 
   expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toEqual([
     { node: 'S8', id: 'S8', isGone: false },
@@ -90,7 +90,7 @@ test('an agent that a partial restart only waits for leaves it once it is gone',
   const fake = fakeContext()
   for (const name of ['a1', 'a2']) fake.agent(name).active = false
   const { id } = fake.agent('a2')
-  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' })
   markGone(fake, id)
   invalidateRequestCache(fake.ctx)
 
@@ -103,7 +103,7 @@ test('an agent that a partial restart only waits for leaves it once it is gone',
 
 test('an agent that goes down for maintenance during a run is told from one that is gone', async () => {
   const fake = fakeContext()
-  const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' })
   fake.maintenance.push(...fake.agents.splice(1, 1).map(({ address }) => address))
   invalidateRequestCache(fake.ctx)
 
@@ -113,7 +113,7 @@ test('an agent that goes down for maintenance during a run is told from one that
 })
 
 test('a restart without a node says so in its title', async () => {
-  const plan = await planNodeRestart(fakeContext({ agents: 0 }).ctx, { names: [], agents: true, reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fakeContext({ agents: 0 }).ctx, { names: [], agents: true, reason: 'test' })
 
   expect(plan.title).toBe('Restart nothing on orchard: Mesos lists no agents')
 })
@@ -124,7 +124,7 @@ test('the end of an upgrade names a newcomer that is unreachable, but no id that
   for (const name of fake.masters) Object.assign(fake.node(name), { script })
   const [before, later] = ['2026-11-20T02:11:00Z', '2026-11-21T02:11:00Z']
   fake.lost.push({ id: 'S7', since: before }, { id: 'S8', since: before })
-  const plan = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+  const plan = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' })
   // S8 came back, and was lost again.
   fake.lost.splice(1, 1, { id: 'S8', since: later }, { id: 'S9', since: later })
 
