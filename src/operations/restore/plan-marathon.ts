@@ -2,7 +2,7 @@
 
 import { buildDeployAppsPlan, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
 import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
-import { DcosctlError, ignoreMissing, OperationError, refusedError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
@@ -18,6 +18,7 @@ import { compareApps, planGroupChanges, predictMarathonRejections } from '../app
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
 import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
+import { unlessUnreadable } from './schedulers/assess-path.ts'
 import { findRedeployments } from './schedulers/find-restarts.ts'
 import { listSdkSchedulers, type SdkScheduler, warnOfOlderSettings } from './schedulers/older-settings.ts'
 import { readBackedUpSchedulerZnodes } from './subtree/plan-subtree.ts'
@@ -76,8 +77,6 @@ async function checkOlderSettings(
   schedulers: readonly SdkScheduler[],
 ): Promise<readonly KeyNote[]> {
   if (schedulers.length === 0) return []
-  const unlessUnreadable = <T>(reading: Promise<T>) =>
-    ignoreMissing(reading, error => error instanceof DcosctlError || error instanceof OperationError)
   const [current, backedUp] = await Promise.all([
     unlessUnreadable(readLiveSchedulerZnodes(ctx)),
     unlessUnreadable(readBackedUpSchedulerZnodes(ctx, manifest, options)),

@@ -1,9 +1,9 @@
 // Finds out what a restore by path does to schedulers, their tasks and their volumes.
 
 import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
-import { DcosctlError, OperationError, refusedError } from '../../../base/errors.ts'
+import { DcosctlError, ignoreMissing, OperationError, refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { type AppOrPod, listAppsAndPods } from '../../../clients/marathon/apps-in-groups.ts'
+import { listAppsAndPods } from '../../../clients/marathon/apps-in-groups.ts'
 import { getInstanceCount } from '../../../clients/marathon/definition.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
@@ -25,7 +25,12 @@ import { assessVolumes } from '../volumes/survey.ts'
 import { findRestarts } from './find-restarts.ts'
 import { findTouchedSchedulers } from './find-schedulers.ts'
 import { checkMarathonVersions } from './marathon-version.ts'
-import { listReconfiguredSchedulers, warnOfOlderSettings } from './older-settings.ts'
+import {
+  listAddedTasks,
+  listReconfiguredSchedulers,
+  warnOfOlderSettings,
+  warnOfSettingsLeftBehind,
+} from './older-settings.ts'
 import { getSdkRoot, planSchedulerStop } from './plan-stop.ts'
 
 export interface SchedulerAssessment {
@@ -59,20 +64,24 @@ export async function assessSchedulers(
   const volumes = decideVolumes(atRisk, options.forApplications?.keepVolumes)
   if (!stop && !changedRoots.some(isUsualRoot)) return { ...plain, volumes }
   const restarts = await findRestarts(ctx, atRisk, { deactivate: volumes.deactivate, stoppedApp: stop?.app?.id })
-  // The services' znodes then go back with their settings.
+  const readSaved = async () => (await unlessUnreadable(readBackedUpApps(ctx, manifest, options)))?.apps ?? []
+  // A mirror of everything gives the services znodes and settings of the same time.
+  const isMixed = !replacesAll(restored) && !isOfSdkService
   const reconfigured =
-    replacesAll(restored) || !changedRoots.includes('/marathon')
-      ? []
-      : listReconfiguredSchedulers(
-          atRisk,
-          await readBackedUpApps(ctx, manifest, options).then(({ apps }) => apps, orNone),
-        )
+    isMixed && changedRoots.includes('/marathon') ? listReconfiguredSchedulers(atRisk, await readSaved()) : []
+  const added = isMixed ? listAddedTasks(atRisk) : []
+  const settingsNotes = [
+    ...warnOfOlderSettings(reconfigured, atRisk.after, backedUp),
+    ...(added.length > 0
+      ? warnOfSettingsLeftBehind(added, await unlessUnreadable(fetchLiveApps(ctx)), await readSaved())
+      : []),
+  ]
   return {
     ...plain,
     volumes,
     // A scheduler that somebody has stopped stays so, and ends no task in this run.
     awaited: stop?.app || stop?.units.some(({ scheduler }) => scheduler === 'marathon') ? restarts.awaited : undefined,
-    notes: [...versionNotes, ...warnOfOlderSettings(reconfigured, atRisk.after, backedUp), ...restarts.notes],
+    notes: [...versionNotes, ...settingsNotes, ...restarts.notes],
   }
 }
 
@@ -83,10 +92,8 @@ interface PathFacts {
   readonly difference: SubtreeDiff
 }
 
-function orNone(error: unknown): readonly AppOrPod[] {
-  if (error instanceof DcosctlError || error instanceof OperationError) return []
-  throw error
-}
+export const unlessUnreadable = <T>(reading: Promise<T>): Promise<T | undefined> =>
+  ignoreMissing(reading, error => error instanceof DcosctlError || error instanceof OperationError)
 
 async function readBackedUpApps(ctx: ClusterContext, manifest: Manifest, options: RestoreOptions) {
   const source = pinBackupObjectByName((await ctx.store()).where, manifest, 'marathon/groups.json', options)

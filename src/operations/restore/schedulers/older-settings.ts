@@ -1,6 +1,8 @@
 // Finds the SDK services that older settings of their schedulers may shrink. A scheduler with fewer pods in its settings
 // than in its znodes decommissions the others, with their volumes (mesosphere/dcos-commons DecommissionPlanFactory).
 
+import { isDeepStrictEqual } from 'node:util'
+import { suggest } from '../../../base/text/suggestion.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { getSdkServiceName } from '../../../cluster/dcos/service-name.ts'
 import { copyVolumesFirst, toAppId, type VolumesAtRisk } from '../../../cluster/dcos/volumes.ts'
@@ -70,5 +72,34 @@ export function listReconfiguredSchedulers(
     const app = toAppId(definition.split('/')[1] ?? '')
     const root = rootByApp.get(app)
     return root === undefined || current.has(definition) ? [] : { app, root }
+  })
+}
+
+/** Returns the tasks that a restore adds to SDK services, and whose volumes exist. */
+export function listAddedTasks({ before, after, volumes }: Pick<VolumesAtRisk, 'before' | 'after' | 'volumes'>) {
+  const [paths, keys] = [new Set(before.map(({ path }) => path)), new Set(volumes.map(({ key }) => key))]
+  return after.filter(
+    znode => getSdkServiceName(znode.root) && !paths.has(znode.path) && znode.volumes?.some(key => keys.has(key)),
+  )
+}
+
+/** The reverse case: the znodes are restored, and the settings of today may have too few nodes for them. */
+export function warnOfSettingsLeftBehind(
+  added: readonly SchedulerZnode[],
+  liveApps: readonly AppOrPod[] | undefined,
+  backedUpApps: readonly AppOrPod[],
+): readonly KeyNote[] {
+  return [...Map.groupBy(added, ({ root }) => root)].flatMap(([root, tasks]) => {
+    const [live, saved] = [liveApps, backedUpApps].map(apps => apps?.find(app => getSdkRoot(app) === root))
+    if (liveApps && (!live || isDeepStrictEqual(live.definition.env, saved?.definition.env ?? null))) return []
+    const service = getSdkServiceName(root) ?? ''
+    return riskNote({
+      name: loseVolumesRisk,
+      scope: `of ${service}`,
+      description: `The scheduler of ${service} keeps its present settings. If they have fewer nodes than the backup's, it destroys the volumes of these tasks`,
+      items: tasks.map(({ owner = '' }) => owner).sort(),
+      extent: [...new Set(tasks.flatMap(({ volumes = [] }) => volumes))],
+      ways: [suggest`restore its settings too, with:  --only service:${service}`],
+    })
   })
 }

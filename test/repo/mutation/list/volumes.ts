@@ -230,6 +230,14 @@ export const volumeMutations: readonly Mutation[] = [
     byPath,
   ),
   of(
+    'left-behind',
+    'Restored nodes of a service need settings that have them.',
+    `${schedulers}/assess-path.ts`,
+    'added.length > 0',
+    'false',
+    byPath,
+  ),
+  of(
     'spare',
     'A service with volumes loses no more than it can spare without an acceptance.',
     `${schedulers}/restarts.ts`,

@@ -30,6 +30,7 @@ import {
   readZnodes,
   recordedTree,
   sdkTree,
+  sdkVolume,
   type Tree,
   without,
 } from '../volumes/recorded.ts'
@@ -344,6 +345,20 @@ describe('on a real server', unless(ensembleUnavailable), () => {
 
       expect(await needs(site)).toEqual(['lose-volumes'])
       expect(noteTexts(await site.plan('marathon:/kafka')).join()).toContain("can't tell: it finds no tasks in")
+    })
+
+    test('need it if they stay, and a restore by path adds a node with a volume', async () => {
+      const site = await cluster(kafkaWith(0), kafkaWith(0, 1), [], { ...groups, apps: [schedulerApp(2)] })
+      Object.assign(site.fake.agent('a1'), {
+        reserved: ['v0', 'v1'].map(id => sdkVolume(kafka, id)),
+        deactivated: true,
+      })
+      await site.marathon.call('POST', '/v2/apps', schedulerApp(1))
+
+      expect(listMissingAcceptances(await site.plan(`path:${kafkaRoot}`))).toEqual(['lose-volumes'])
+      expect(listMissingAcceptances(await site.plan('service:kafka'))).toEqual([])
+      await site.marathon.call('PUT', '/v2/apps/kafka?force=true', schedulerApp(2))
+      expect(listMissingAcceptances(await site.plan(`path:${kafkaRoot}`))).toEqual([])
     })
 
     test("need it in a restore of Marathon's znodes too", async () => {
