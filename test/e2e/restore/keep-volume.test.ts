@@ -93,12 +93,13 @@ describe('after a restore from before a volume', unless(missing), () => {
     const { lab } = site
     const [name, options] = ['data/cassandra', { role: 'data', allowsDecommission: true, oneTimeTask: 'repair' }]
     await startService(lab, name, { ...options, pods: 2 })
-    writePodFiles(lab, name, 'old')
     await type('backup')
-    await askScheduler(lab, name, 'POST', '/v1/pod/node-1/replace')
-    await expect.poll(() => readPodFiles(lab, name), patiently).toEqual(['old', undefined])
-    await untilServiceIsComplete(lab, name)
+    // With a pod on every agent, the replaced one stays on its agent, and its old volume goes at once.
     await startService(lab, name, { ...options, pods: 3 })
+    writePodFiles(lab, name, 'old')
+    await askScheduler(lab, name, 'POST', '/v1/pod/node-1/replace')
+    await expect.poll(() => readPodFiles(lab, name), patiently).toEqual(['old', undefined, 'old'])
+    await untilServiceIsComplete(lab, name)
     writePodFiles(lab, name, 'rows')
     const expectFiles = () => expect(readPodFiles(lab, name)).toEqual(['rows', 'rows', 'rows'])
     expect(await confirmed(`restore latest --only marathon:/${name} --how overwrite`, 10)).toMatch(
