@@ -64,7 +64,7 @@ describe('the plan', () => {
     for (const plan of [maintain, drain]) {
       expect(await needs(plan(fake, ['a1']))).toEqual([])
       expect(await textOf(plan(fake, ['a1']))).toContain(
-        '/raft loses 3 of 3 instances with a1, and can spare 1. They move first',
+        'move first, no more at once than their app can spare: /raft (3 of 3)',
       )
     }
   })
@@ -153,6 +153,7 @@ describe('the plan', () => {
     expect(await needs(drain(fake, ['a1']))).toEqual([])
     expect(await needs(maintain(fake, ['a1']))).toEqual(['app-outage'])
     expect(await needs(drain(fake, ['a2']))).toEqual(['app-outage'])
+    expect(await needs(maintain(fake, ['a1'], ['app-outage:/wiki']))).toEqual(['app-outage:/wiki'])
   })
 
   test('a bare acceptance covers no app with several instances, and the refusal names all', async () => {

@@ -127,7 +127,7 @@ describe('the plan', () => {
 
     expect((await plan(withJob(), { plan: true })).notes.slice(0, 2)).toMatchObject([
       { topic: 'loss', text: '1 task will end', items: lines, risk: { name: 'task-loss' } },
-      { topic: 'stop', items: ['batch loses 1 of 2 tasks with a1'] },
+      { topic: 'stop', text: 'batch loses 1 of 2 tasks with a1.' },
     ])
     await expect(plan(withJob())).rejects.toThrow(`1 task will end:\n- ${lines[0]}`)
     expect(await plan(withJob(), { accept: ['task-loss'] })).toMatchObject({

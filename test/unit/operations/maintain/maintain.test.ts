@@ -442,7 +442,7 @@ describe('the plan', () => {
   })
 
   test('needs an acceptance for the outage of an app', async () => {
-    await expect(withConsent(plan(cluster(['a2'])))).rejects.toThrow('/web loses its only instance with a2')
+    await expect(withConsent(plan(cluster(['a2'])))).rejects.toThrow('is DOWN until it runs elsewhere: /web')
     const flags = { accept: ['app-outage'], reason: 'test' }
     expect((await withConsent(plan(cluster(['a2']), flags), flags)).accepted).toMatchObject([{ what: 'app-outage' }])
   })

@@ -60,10 +60,10 @@ describe('the plan', () => {
       Cluster orchard, id aa11bb22-0000-4000-8000-00000000cafe
 
       Lost      kafka loses 1 of 2 tasks with a1.
-      Stops     Tasks end:
-                - /shop/queue loses its only instance with a1. DOWN until it runs
-                  elsewhere
-                - /web loses 1 of 3 instances with a1
+      Stops     This app has one instance, which is DOWN until it runs elsewhere:
+                /shop/queue.
+                These instances start again elsewhere, while the others run: /web (1
+                of 3).
       Way back  Mesos can't cancel a drain. The agents get no tasks until you activate
                 them.
 
