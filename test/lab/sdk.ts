@@ -1,13 +1,13 @@
 // Services of the DC/OS SDK, for tests. They need real Mesos. services/README.md describes their scheduler.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import { hangLimitMs } from '../utils/hang-limit.ts'
 import type { Lab } from './lab.ts'
 import { schedulerApp } from './services/cosmos-packages.ts'
 import { type Json, listAt, objectAt, parseJson, textAt } from './services/json.ts'
 import { notReadyFile } from './services/sdk-pod.ts'
-import { askMarathon, listAppTasks, listVolumeFolders, untilAppRuns, type VolumeFolder } from './volumes.ts'
+import { askMarathon, listAppTasks, listVolumeFolders, type VolumeFolder } from './volumes.ts'
 
 export interface ServiceOptions {
   /** 3. They are `node-0` …, each on an agent of its own, and their tasks `node-0-server` … */
@@ -53,8 +53,13 @@ export async function startService(lab: Lab, name: string, options: ServiceOptio
 
 /** Until its scheduler runs, and `deploy` and `recovery` are complete. */
 export async function untilServiceIsComplete(lab: Lab, name: string): Promise<void> {
-  await untilAppRuns(lab, `/${name}`)
-  await expect.poll(async () => (await askScheduler(lab, name, 'GET', '/v1/health')).httpStatus, patiently).toBe(200)
+  // Unlike `expect.poll`, this also works in `beforeAll`.
+  await vi.waitFor(async () => {
+    expect(await askMarathon(lab, 'GET', `/v2/apps/${name}`)).toMatchObject({
+      app: { tasksRunning: 1, deployments: [] },
+    })
+    expect((await askScheduler(lab, name, 'GET', '/v1/health')).httpStatus).toBe(200)
+  }, patiently)
 }
 
 /** As `GET /v1/plans/recovery`, or `POST /v1/pod/node-1/replace`. The status is 0 while no scheduler answers. */
