@@ -43,6 +43,7 @@ describe('tasks in Docker', unless(labUnavailable({ s3: false }) ?? realMesosMis
     for (const app of ['/shop/web', '/shop/queue']) await deleteApp(lab, app)
     await putApp(lab, '/web', {
       instances: 2,
+      constraints: [['hostname', 'UNIQUE']],
       cpus: 0.1,
       mem: 32,
       container: { type: 'DOCKER', docker: { image: 'web:1' } },

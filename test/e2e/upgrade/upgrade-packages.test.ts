@@ -106,7 +106,7 @@ describe('frameworks upgrade', unless(labUnavailable({ s3: false }) ?? realMesos
     const { stdout } = await dcosctl('restore latest --only path:/dcos-service-kafka --how overwrite --plan')
     await dcosctl('restore latest --only marathon:/kafka --how overwrite --confirm lab')
 
-    expect(stdout).toContain('kafka-2-broker/TaskInfo')
+    expect(stdout).toMatch(/kafka: 3 of 3 instances.*Will update the data of/s)
     expect(await app('/kafka')).toMatchObject({ env: { PACKAGE_VERSION: between, PASSWORD: password } })
   })
 
