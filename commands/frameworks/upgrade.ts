@@ -33,7 +33,7 @@ ${runExitCodesHelp}`
       description: "pause if the service's own plan takes longer (default: 1h)",
       helpValue: 'DURATION',
     }),
-    ...buildAcceptRiskFlags(['undocumented-path']),
+    ...buildAcceptRiskFlags(['undocumented-path', 'lose-volumes']),
   }
 
   async run() {

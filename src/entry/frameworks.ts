@@ -11,8 +11,7 @@ import { type PlanCommandFlags, planAndRun, type RunCommand } from '../runs/plan
 export async function runFrameworksUpgrade(
   command: RunCommand,
   app: string | undefined,
-  flags: PlanCommandFlags &
-    PackageUpgradeFlags & { readonly dcos?: string | undefined; readonly accept?: readonly string[] | undefined },
+  flags: PlanCommandFlags & PackageUpgradeFlags & { readonly dcos?: string | undefined },
 ) {
   if (app !== undefined) {
     if (flags.dcos !== undefined) throw usageError('--dcos only applies to the list. Leave it out, or the app.')

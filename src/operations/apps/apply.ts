@@ -24,6 +24,7 @@ import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side
 import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 import { describeSkippedFiles, findPruneRisks } from './prune-risks.ts'
+import { warnOfShrunkServices } from './shrunk-services.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -111,9 +112,10 @@ export async function planAppsApply(
     isUnknownGroup && `Warning: neither Marathon nor a file has the group ${group}, so --prune deletes nothing.`,
     warning ?? false,
   )
+  const shrinkNotes = await warnOfShrunkServices(ctx, liveApps, desiredApps)
   return withVolumesOfDeletedApps(
     ctx,
-    addNotes(plan, [...risks.map(riskNote), ...warnings.map(alsoInReport)]),
+    addNotes(plan, [...risks.map(riskNote), ...shrinkNotes, ...warnings.map(alsoInReport)]),
     liveApps,
   )
 }

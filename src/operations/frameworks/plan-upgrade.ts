@@ -23,12 +23,14 @@ import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '../../cluster/discovery/cosmos.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes } from '../../plan/notes.ts'
 import { withExtent } from '../../plan/risks.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/load-definition.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel, hasSdkPlans } from '../apps/deploy/side-by-side.ts'
+import { warnOfShrunkServices } from '../apps/shrunk-services.ts'
 import {
   assertNotManagedByOtherPackage,
   fetchPackageUpgrades,
@@ -42,7 +44,8 @@ export interface PackageUpgradeFlags {
   readonly to?: string | undefined
   readonly options?: string | undefined
   readonly timeout?: string | undefined
-  /** The operator's reason for `--accept undocumented-path`, which allows an upgrade that the package doesn't list. */
+  /** `undocumented-path` allows an upgrade that the package doesn't list. */
+  readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
 }
 
@@ -59,7 +62,7 @@ export async function planPackageUpgrade(
 ): Promise<DcosPlan> {
   const appId = toAbsoluteAppId(rawAppId)
   const timeoutSeconds = parseDurationFlag('timeout', flags.timeout ?? '1h')
-  const acceptReason = flags.reason?.trim()
+  const acceptReason = flags.accept?.includes('undocumented-path') && flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const liveApp = apps.find(candidate => candidate.id === appId)?.definition
   if (!liveApp) throw refusedError(`Marathon has no app ${appId}.`, listSuggestion)
@@ -105,7 +108,8 @@ export async function planPackageUpgrade(
     timeouts: getGateTimeouts(ctx.file),
     timeoutSeconds,
   })
-  return addSigningKeyNoteToPlan(ctx, upgradePlan)
+  const shrinkNotes = await warnOfShrunkServices(ctx, apps, [{ id: appId, definition }])
+  return addSigningKeyNoteToPlan(ctx, addNotes(upgradePlan, shrinkNotes))
 }
 
 async function chooseRelease(

@@ -84,6 +84,45 @@ const lossOf = (plan: DcosPlan) =>
 const lostIds = (plan: DcosPlan) => lossOf(plan)?.items
 const deleting = 'Deleting an app destroys its persistent volumes, with their data:'
 
+describe('a scheduler of the SDK', () => {
+  const scheduler = (env: object) => ({ ...plain('/kafka'), labels: { DCOS_COMMONS_API_VERSION: 'v1' }, env })
+  const broker = (number: number, root = '/dcos-service-kafka') => ({
+    ...{ path: '', root, owner: `kafka-${number}-broker` },
+    volumes: [`${root}-${number}`],
+  })
+  async function change(from: object, to: object) {
+    const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([scheduler(from)]) })
+    const file = join(scratch(), 'kafka.json')
+    await writeFile(file, JSON.stringify(scheduler(to)))
+    return planAppsApply(ctx, [file], {})
+  }
+  beforeEach(() => {
+    const znodes = [broker(0), broker(1), broker(2), broker(2, '/dcos-service-other')]
+    vi.mocked(readLiveSchedulerZnodes).mockResolvedValue(znodes)
+  })
+
+  test.each(['BROKER_COUNT', 'NODES'])('with a lower %s loses the volumes of its last pods', async name => {
+    const plan = await change({ [name]: '3' }, { [name]: '2' })
+
+    await expect(accepting(plan)).rejects.toThrow(/from 3 to 2.*kafka-2-broker/s)
+    expect(lostIds(plan)).toEqual(['/dcos-service-kafka-2'])
+  })
+
+  test.each([
+    ['BROKER_COUNT', '3', '4'],
+    ['BROKER_CPUS', '3', '2'],
+    ['RETRY_COUNT', '20', '10'],
+  ])('loses nothing if %s goes from %s to %s', async (name, from, to) => {
+    expect(lossOf(await change({ [name]: from }, { [name]: to }))).toBeUndefined()
+  })
+
+  test('may lose some if its znodes cannot be read', async () => {
+    vi.mocked(readLiveSchedulerZnodes).mockRejectedValue(new OperationError('no server answers'))
+
+    expect(lossOf(await change({ NODES: '3' }, { NODES: '2' }))).toMatchObject({ isUnknown: true })
+  })
+})
+
 describe('a deleted app', () => {
   test('has its volumes named under "Lost" and in the report, also without instances', async () => {
     const plan = await cluster().prune()

@@ -1,14 +1,17 @@
 // `frameworks upgrade` against the simulated Marathon, Cosmos and scheduler.
 // @module-tag slow
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
+import { readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/volumes.ts'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
 import { formatPackageList, listInstalledPackages } from '../../../../src/operations/frameworks/list-packages.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
 import { plansCompleteCheck } from '../../../../src/operations/frameworks/plans-complete-gate.ts'
+import { listMissingAcceptances } from '../../../../src/plan/consent.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listSteps } from '../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
@@ -18,6 +21,8 @@ import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
 import { password, withPackages } from './with-packages.ts'
+
+vi.mock('../../../../src/cluster/discovery/volumes.ts', { spy: true })
 
 let cluster: Awaited<ReturnType<typeof withPackages>>
 beforeEach(async () => {
@@ -166,6 +171,14 @@ describe('the plan', () => {
     expect(noteTexts(made)).toContain('Point of no return: 3.6.0 allows no downgrade to 3.5.4.')
   })
 
+  test('needs lose-volumes if a lost count takes a pod with a volume along', async () => {
+    await cluster.put('/kafka', { env: { ...objectAt(kafka(), 'env'), POD_COUNT: '5' } })
+    const task = { path: '', root: '/dcos-service-kafka', owner: 'kafka-4-broker', volumes: ['v4'] }
+    vi.mocked(readLiveSchedulerZnodes).mockResolvedValueOnce([task])
+
+    expect(listMissingAcceptances(await plan())).toEqual(['lose-volumes'])
+  })
+
   test('names what was changed in Marathon and gets lost, until options set it', async () => {
     await cluster.put('/kafka', { env: { ...objectAt(kafka(), 'env'), POD_COUNT: '5' } })
     const options = optionsFile(JSON.stringify({ service: { password, count: 5 } }))
@@ -193,12 +206,18 @@ describe('it refuses', () => {
   test('a version without any way, unless a person gives a reason', async () => {
     withdraw(next)
 
-    expect(await refusal({ reason: ' ' })).toContain('no way around')
-    expect((await plan({ reason: 'tried' })).accepted).toMatchObject([{ what: 'undocumented-path', reason: 'tried' }])
+    const accept = ['undocumented-path']
+    expect(await refusal({ accept, reason: ' ' })).toContain('no way around')
+    expect(await refusal({ accept: ['lose-volumes'], reason: 'tried' })).toContain('no way around')
+    expect((await plan({ accept, reason: 'tried' })).accepted).toMatchObject([
+      { what: 'undocumented-path', reason: 'tried' },
+    ])
   })
 
   test.each([installed, '1.0', '9.9'])('the version %s, whatever the reason', async to => {
-    expect(await refusal({ to, reason: 'tried' })).toContain(`in the repositories: ${newest}, ${next}.`)
+    expect(await refusal({ to, accept: ['undocumented-path'], reason: 'tried' })).toContain(
+      `in the repositories: ${newest}, ${next}.`,
+    )
   })
 
   test('what is no package, or in no repository', async () => {
