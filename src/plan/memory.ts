@@ -28,8 +28,9 @@ const serviceRecordSchema = z.object({
   /** The run has taken more than it can spare; and when that was last so. */
   isOut: z.boolean().exactOptional(),
   outUntil: z.number().exactOptional(),
-  /** Of an app that was stable: its last crash, and how many there were on finished and on untouched agents. */
+  /** Of an app that was stable: its last crashes, and how many there were on finished and on untouched agents. */
   crashedAt: z.number().exactOptional(),
+  lastCrashes: z.array(z.string()).exactOptional(),
   onFinished: z.number().exactOptional(),
   onUntouched: z.number().exactOptional(),
 })

@@ -9,7 +9,12 @@ import { getServiceKey, isCrash, listCrashingServices, type SeenTask } from './t
 /** So many crashes on finished agents pause a rollout. */
 const maxCrashes = 3
 
+/** Each agent stamps its tasks by its own clock. */
+const clockSkewSeconds = 30
+
 export interface RecordRules {
+  /** The crashes that Mesos lists then are from before the run. */
+  readonly isFirstLook: boolean
   /** The apps that were whole and had no crash when the plan was made, each with its version. */
   readonly stableVersions: ReadonlyMap<string, string>
   getStage(node: NodeName): 'untouched' | 'working' | 'finished'
@@ -46,16 +51,21 @@ export function followServices(before: RunMemory, look: Look, rules: RecordRules
   for (const [key, crashes] of Map.groupBy(look.tasks.filter(isCrash), getServiceKey)) {
     const { name = '', version = '' } = look.services.get(key) ?? {}
     if (!rules.stableVersions.has(name)) continue
-    const { crashedAt = 0, onFinished = 0, onUntouched = 0 } = records.get(key) ?? {}
+    const { crashedAt = 0, lastCrashes = [], onFinished = 0, onUntouched = 0 } = records.get(key) ?? {}
     // A failure that only Marathon remembers has no agent, and its age is not known.
-    const fresh = crashes.filter(({ node, changedAt }) => node !== '' && changedAt > crashedAt)
+    const listed = crashes.filter(({ node, changedAt }) => node !== '' && changedAt > crashedAt - clockSkewSeconds)
+    const fresh = listed.filter(({ id }) => !lastCrashes.includes(id))
     if (fresh.length === 0) continue
+    const newest = Math.max(crashedAt, ...fresh.map(({ changedAt }) => changedAt))
     const excusedUntil = getExcusedUntil(key)
     const counted =
-      rules.stableVersions.get(name) === version ? fresh.filter(task => task.startedAt > excusedUntil) : []
+      rules.stableVersions.get(name) === version && !rules.isFirstLook
+        ? fresh.filter(task => task.startedAt > excusedUntil)
+        : []
     const isOnFinished = ({ node }: SeenTask): boolean => rules.getStage(node) !== 'untouched' && rules.isBack(node)
     update(key, {
-      crashedAt: Math.max(...fresh.map(({ changedAt }) => changedAt)),
+      crashedAt: newest,
+      lastCrashes: listed.flatMap(({ id, changedAt }) => (changedAt > newest - 2 * clockSkewSeconds ? id : [])),
       onFinished: onFinished + counted.filter(isOnFinished).length,
       onUntouched: onUntouched + counted.filter(({ node }) => rules.getStage(node) === 'untouched').length,
     })

@@ -104,6 +104,7 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
 function getRecordRules(run: GateRunInfo, { touchedNodes, nodesOut }: RolloutProgress): RecordRules {
   const apps = (run.plan as DcosPlan | undefined)?.watched?.apps ?? []
   return {
+    isFirstLook: !run.memory?.versions.size,
     stableVersions: new Map(
       apps.flatMap(({ id, stableVersion }) => (stableVersion === undefined ? [] : [[id, stableVersion]])),
     ),

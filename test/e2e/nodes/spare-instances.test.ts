@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { realMesosMissing } from '../../lab/real-mesos/install.ts'
 import { listRunningPods, readPodFiles, startService, untilServiceIsComplete, writePodFiles } from '../../lab/sdk.ts'
@@ -14,7 +15,7 @@ import { askLeader } from '../helpers/jobs.ts'
 import { appsNow, deleteApp } from '../helpers/lab-apps.ts'
 import { expectExit, maintain } from '../helpers/maintenance.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
-import { drive, untilTold } from '../helpers/run-story.ts'
+import { drive } from '../helpers/run-story.ts'
 
 describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosMissing()), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-spare-'))
@@ -48,6 +49,8 @@ describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosM
     return Math.min(...counts)
   }
 
+  const untilOneIsKilled = () => until('a kill', 120, async () => (await getRaft()).tasksHealthy < 3)
+
   /** Returns the agent that has all three instances. */
   async function packRaft(delaySeconds: number): Promise<string> {
     if ((await appsNow(lab)).has('/raft')) await deleteApp(lab, '/raft')
@@ -79,7 +82,7 @@ describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosM
   test('an abandon after a kill in the middle of a move activates the agent again', async () => {
     const agent = await packRaft(20)
     const typed = drive(operator, confirmed('node', 'drain', agent))
-    await untilTold(typed, 'said', ({ part }) => part === `agents/${agent}/move`, 120)
+    await untilOneIsKilled()
     typed.kill('SIGKILL')
     await typed.ended
     expect(await listStates()).toContain('deactivated')
@@ -92,7 +95,7 @@ describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosM
   test('a replacement that finds no place pauses the run, with the agent active again', async () => {
     const agent = await packRaft(20)
     const typed = drive(operator, confirmed('node', 'drain', agent))
-    await untilTold(typed, 'said', ({ part }) => part === `agents/${agent}/move`, 120)
+    await untilOneIsKilled()
     const quota = { role: 'slave_public', limits: { cpus: { value: 0.2 } } }
     const limit = (quotas: object) =>
       askLeader(lab, '/api/v1', { type: 'UPDATE_QUOTA', update_quota: { force: true, quota_configs: [quotas] } })

@@ -400,6 +400,16 @@ describe('an app that was stable', () => {
     expect(await crash('a1', 'a1', 'a1')).toMatchObject({ well: true })
   })
 
+  test('is one whose earlier crash another task has outlasted, and that crash excuses nothing', async () => {
+    const { crash } = await patched(({ start, end }) => {
+      start('/pay', 'a4', {}, 15)
+      end('/pay', 'a4')
+      pass(4000)
+    })
+    expect(await crash('a1', 'a1')).toMatchObject({ well: true })
+    expect(await crash('a1')).toMatchObject({ well: false })
+  })
+
   test('may crash while a service is down whose outage was accepted', async () => {
     const { run, crash, end, start } = await patched(({ add }) => add('/pg', ['a2'], volume))
     run.begin('a2')
