@@ -3,7 +3,7 @@ import type { Machine } from '../upgrades/machine.ts'
 import type { Screen } from '../upgrades/terminal.ts'
 import { nowInSeconds } from '../upgrades/virtual-time.ts'
 import { Grounds, pollSeconds } from './grounds.ts'
-import { counts, type Lack, mustReturn, Owed } from './owed.ts'
+import { counts, hasCrashed, type Lack, mustReturn, Owed, probationSeconds } from './owed.ts'
 import type { Command } from './scenario.ts'
 import { type Instance, type Service, serves } from './service.ts'
 import { Spares } from './spares.ts'
@@ -220,7 +220,7 @@ export class Oracle {
     }
   }
 
-  /** Also with an acceptance. What `node drain` has given up stays down. */
+  /** Also with an acceptance. What `node drain` has given up stays down, as does what ends on a deactivated agent. */
   #judgeDrain(agent: Machine): void {
     for (const lack of this.#owed.withoutWaived(this.#owed.listLacks())) {
       const { tasks, traits, isApp } = lack.service
@@ -228,6 +228,7 @@ export class Oracle {
       if (
         isHit &&
         (traits.holds || !isApp) &&
+        !(lack.agents.at(-1) === agent && this.turns.began.has(agent)) &&
         !(this.turns.command.verb === 'drain' && lack.agents.some(other => other !== agent && other.isDrained)) &&
         lack.since <= this.turns.knownUntil(agent)
       )
@@ -244,8 +245,14 @@ export class Oracle {
       !task.isForgottenByAgent &&
       (task.runningSince ?? Number.NaN) < (turns.began.get(task.agent) ?? 0) &&
       task.endedAt === turns.backAt.get(task.agent)
+    // The young task of an app that is new, ignored or crashing proves nothing.
+    const isExcused = (service: Service, { runningSince = 0, endedAt = 0 }: Task) =>
+      service.isApp &&
+      (!counts(service) ||
+        (endedAt - runningSince < probationSeconds &&
+          (service.createdAt >= turns.startedAt || service.tasks.some(task => hasCrashed(task, probationSeconds)))))
     const lost = services
-      .flatMap(({ instances }) => instances.flatMap(({ tasks }) => tasks))
+      .flatMap(service => service.instances.flatMap(({ tasks }) => tasks.filter(task => !isExcused(service, task))))
       .filter(task => isLostByRestart(task) && isKnown(task.endedAt) && !this.#accepted.has(task))
     const failed = new Set(lost.map(({ agent }) => agent).filter(agent => agent !== next))
     const allowed = next ? scenario.limits.atMost - 1 + scenario.limits.failures : 0
