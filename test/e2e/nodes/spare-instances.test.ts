@@ -87,7 +87,7 @@ describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosM
     await typed.ended
     expect(await listStates()).toContain('deactivated')
 
-    await type(0, confirmed('run', 'abandon', '--reason', 'a test'))
+    await type(0, ['run', 'abandon', '--reason', 'a test'])
 
     expect(await listStates()).toEqual(['active', 'active', 'active'])
   })
