@@ -20,7 +20,7 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-apply-'))
     for (const name of ['store', 'apps']) mkdirSync(join(folder, name))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 1, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 4, s3: false })
     operator = operatorOf(lab, { file: { store: { directory: join(folder, 'store') } } })
     await untilWell(operator)
   })
