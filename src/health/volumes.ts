@@ -27,6 +27,8 @@ export interface VolumeProblems {
   readonly silentNodes: readonly string[]
   /** Those of them that nobody has deactivated. */
   readonly silentActiveNodes: readonly string[]
+  /** The volumes of apps that can't start until their agent is activated. */
+  readonly onDeactivated: readonly { readonly app: string; readonly node: string }[]
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
   /** True if a scheduler would destroy a volume. */
@@ -44,6 +46,9 @@ async function lookOnce(ctx: ClusterContext) {
     volumeCount: seen.volumes.length,
     silentNodes: seen.silent.map(({ node }) => node),
     silentActiveNodes: seen.silent.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node)),
+    onDeactivated: seen.volumes.flatMap(({ id, app, node, isDeactivated }) =>
+      app && isDeactivated && !unknown.some(other => other.id === id) ? { app, node } : [],
+    ),
   }
   return { overview, unknown, waiting }
 }

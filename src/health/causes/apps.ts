@@ -88,11 +88,20 @@ const appsUnhealthyRule: DiagnosisRule = {
     )
     if (unhealthyAppIds.length === 0) return []
     const newestBackupId = getQueryValueIfAnswered(backupStatusQuery)?.newest?.backup
+    const held = volumes?.onDeactivated.filter(({ app }) => unhealthyAppIds.includes(app)) ?? []
+    const [apps, nodes] = [new Set(held.map(({ app }) => app)), new Set(held.map(({ node }) => node))]
+    const why =
+      held.length > 0
+        ? ` Volumes of ${formatShortList([...apps])} are on ${formatShortList([...nodes])}, where no task may start.`
+        : ''
     const next = [
+      ...(held.length > 0 ? [suggest`let them start there:  dcosctl node activate ${[...nodes]}`] : []),
       suggest`see what they lack:  dcosctl check apps-healthy`,
       ...(newestBackupId ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackupId}`] : []),
     ]
-    return [{ says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.`, next }]
+    return [
+      { says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.${why}`, next },
+    ]
   },
 }
 

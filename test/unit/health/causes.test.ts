@@ -274,6 +274,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
         silentNodes: [],
         silentActiveNodes: [],
         volumeCount: 0,
+        onDeactivated: [],
         waitingServices: ['/db'],
         causes: [{ says: '/db waits.', next: ['start it empty'] }],
       },

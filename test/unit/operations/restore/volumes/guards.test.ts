@@ -7,6 +7,7 @@ import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src
 import { createJournal } from '../../../../../src/engine/journal-file.ts'
 import { getRunsFolder } from '../../../../../src/engine/runs.ts'
 import { systemClock } from '../../../../../src/engine/system-clock.ts'
+import { appCauseRules } from '../../../../../src/health/causes/apps.ts'
 import { createHealthCheckDataSource } from '../../../../../src/health/checklist/health-check-data.ts'
 import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volumes.ts'
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
@@ -214,6 +215,16 @@ describe('a kept volume', () => {
     expect(await refusalOf(accepting(planNodeActivate(fake.ctx, [other.name])))).toBe('no refusal')
     const plan = await accepting(planNodeActivate(fake.ctx, [holder.name]), 'lose-volumes')
     expect(reportTexts(plan).join()).toContain('/data/paused')
+  })
+
+  test('that its scheduler knows again makes `status` advise the activation', async () => {
+    const { fake, holder } = keeping(recordedTree)
+    const apps = { value: { unhealthy: ['/data/paused'] } }
+    const evidence = { apps, backup: { error: 'none' }, volumes: await findVolumeProblems(fake.ctx) }
+
+    const [cause] = appCauseRules.find(({ id }) => id === 'apps-unhealthy').find(evidence)
+
+    expect(String(cause.next[0])).toContain(`dcosctl node activate ${holder.name}`)
   })
 
   test('is named by `status` and `check`, with what to do', async () => {
