@@ -10,7 +10,7 @@ import type { KeyNote } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
 import { toSingleLine } from '../../plan/values.ts'
 import { loseVolumesRisk } from '../../plan/volumes.ts'
-import { getSdkRoot } from '../restore/schedulers/plan-stop.ts'
+import { getSdkRoot } from './sdk-root.ts'
 
 type App = Pick<AppOrPod, 'id' | 'definition'>
 

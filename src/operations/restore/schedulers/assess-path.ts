@@ -18,6 +18,7 @@ import type { RestoredZnodes } from '../../../plan/volumes.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { fetchLiveApps } from '../../apps/app-sources.ts'
 import { readBackedUpRootGroup } from '../../apps/deploy/load-definition.ts'
+import { getSdkRoot } from '../../apps/sdk-root.ts'
 import type { RestoreOptions } from '../options.ts'
 import type { SubtreeDiff } from '../subtree/compare.ts'
 import { decideVolumes, type VolumeDecision } from '../volumes/decide.ts'
@@ -31,7 +32,7 @@ import {
   warnOfOlderSettings,
   warnOfSettingsLeftBehind,
 } from './older-settings.ts'
-import { getSdkRoot, planSchedulerStop } from './plan-stop.ts'
+import { planSchedulerStop } from './plan-stop.ts'
 
 export interface SchedulerAssessment {
   readonly touchesScheduler: boolean

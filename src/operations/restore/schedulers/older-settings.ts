@@ -9,7 +9,7 @@ import { copyVolumesFirst, toAppId, type VolumesAtRisk } from '../../../cluster/
 import type { KeyNote } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import { loseVolumesRisk, type SchedulerZnode } from '../../../plan/volumes.ts'
-import { getSdkRoot } from './plan-stop.ts'
+import { getSdkRoot } from '../../apps/sdk-root.ts'
 
 export interface SdkScheduler {
   readonly app: string

@@ -3,30 +3,22 @@
 import { DcosctlError, errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
-import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { getInstanceCount } from '../../../clients/marathon/definition.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { getSdkServiceName, normalizeServiceName, serviceZnodePrefix } from '../../../cluster/dcos/service-name.ts'
+import { getSdkServiceName } from '../../../cluster/dcos/service-name.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { MasterScheduler, StoppedSchedulers } from '../../../plan/actions/restore.ts'
 import { fetchLiveApps } from '../../apps/app-sources.ts'
-import { getAppLabel, hasSdkPlans } from '../../apps/deploy/side-by-side.ts'
+import { getSdkRoot } from '../../apps/sdk-root.ts'
 import type { TouchedScheduler } from './find-schedulers.ts'
 import { listDeploymentsOfApp } from './steps.ts'
 
 const schedulerByRoot: Readonly<Record<string, MasterScheduler>> = {
   '/marathon': 'marathon',
   '/metronome': 'metronome',
-}
-
-/** Returns where the app keeps its znodes, if it is the scheduler of an SDK service. */
-export function getSdkRoot({ id, definition }: Pick<AppOrPod, 'id' | 'definition'>): string | undefined {
-  if (!hasSdkPlans(definition)) return undefined
-  const name = getAppLabel(definition, 'DCOS_PACKAGE_FRAMEWORK_NAME') ?? getAppLabel(definition, 'DCOS_SERVICE_NAME')
-  return serviceZnodePrefix + normalizeServiceName(name ?? id)
 }
 
 /** What to stop, or why that is not possible. */
