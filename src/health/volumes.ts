@@ -27,8 +27,8 @@ export interface VolumeProblems {
   readonly silentNodes: readonly string[]
   /** Those of them that nobody has deactivated. */
   readonly silentActiveNodes: readonly string[]
-  /** The volumes of apps that can't start until their agent is activated. */
-  readonly onDeactivated: readonly { readonly app: string; readonly node: string }[]
+  /** The services with a volume on an agent where no task may start. */
+  readonly onDeactivated: readonly { readonly service: string; readonly node: string }[]
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
   /** True if a scheduler would destroy a volume. */
@@ -40,14 +40,15 @@ async function lookOnce(ctx: ClusterContext) {
   // Where no volume is left to lose, other checks say that ZooKeeper is down, and which apps lack instances.
   const znodes =
     seen.volumes.length > 0 ? await readLiveSchedulerZnodes(ctx) : await walkSchedulerZnodes(ctx).catch(() => [])
-  const { destroyed, orphaned, waiting } = compareVolumes(seen, znodes ?? [])
+  const { destroyed, orphaned, waiting, bound } = compareVolumes(seen, znodes ?? [])
   const unknown = [...destroyed.filter(({ isReleased }) => !isReleased), ...orphaned]
+  const deactivated = seen.volumes.filter(({ isDeactivated }) => isDeactivated)
   const overview = {
     volumeCount: seen.volumes.length,
     silentNodes: seen.silent.map(({ node }) => node),
     silentActiveNodes: seen.silent.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node)),
-    onDeactivated: seen.volumes.flatMap(({ id, app, node, isDeactivated }) =>
-      app && isDeactivated && !unknown.some(other => other.id === id) ? { app, node } : [],
+    onDeactivated: bound.flatMap(({ service, volumes: keys }) =>
+      deactivated.flatMap(({ key, node }) => (keys.includes(key) ? { service, node } : [])),
     ),
   }
   return { overview, unknown, waiting }

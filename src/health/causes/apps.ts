@@ -79,6 +79,18 @@ const tasksFailingRule: DiagnosisRule = {
   },
 }
 
+/** After a drain, or once a service has got its kept volumes back, only the activation is missing. */
+function explainHeldVolumes(volumes: ClusterEvidence['volumes'], names: readonly string[]): CauseFoundByRule {
+  const wanted = names.map(normalizeServiceName)
+  const held = volumes?.onDeactivated.filter(({ service }) => wanted.includes(normalizeServiceName(service))) ?? []
+  if (held.length === 0) return { says: '', next: [] }
+  const [services, nodes] = [new Set(held.map(({ service }) => service)), new Set(held.map(({ node }) => node))]
+  return {
+    says: ` Volumes of ${formatShortList([...services])} are on ${formatShortList([...nodes])}, where no task may start.`,
+    next: [suggest`let them start there:  dcosctl node activate ${[...nodes]}`],
+  }
+}
+
 const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
   find({ apps: appsQuery, backup: backupStatusQuery, volumes }) {
@@ -88,19 +100,17 @@ const appsUnhealthyRule: DiagnosisRule = {
     )
     if (unhealthyAppIds.length === 0) return []
     const newestBackupId = getQueryValueIfAnswered(backupStatusQuery)?.newest?.backup
-    const held = volumes?.onDeactivated.filter(({ app }) => unhealthyAppIds.includes(app)) ?? []
-    const [apps, nodes] = [new Set(held.map(({ app }) => app)), new Set(held.map(({ node }) => node))]
-    const why =
-      held.length > 0
-        ? ` Volumes of ${formatShortList([...apps])} are on ${formatShortList([...nodes])}, where no task may start.`
-        : ''
+    const held = explainHeldVolumes(volumes, unhealthyAppIds)
     const next = [
-      ...(held.length > 0 ? [suggest`let them start there:  dcosctl node activate ${[...nodes]}`] : []),
+      ...held.next,
       suggest`see what they lack:  dcosctl check apps-healthy`,
       ...(newestBackupId ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackupId}`] : []),
     ]
     return [
-      { says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.${why}`, next },
+      {
+        says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.${held.says}`,
+        next,
+      },
     ]
   },
 }
@@ -112,7 +122,10 @@ const servicesUnhealthyRule: DiagnosisRule = {
     const waiting = volumes?.waitingServices.map(normalizeServiceName) ?? []
     return ((services && getQueryValueIfAnswered(services)) ?? [])
       .filter(({ name, state }) => state === 'unhealthy' && !waiting.includes(normalizeServiceName(name)))
-      .map(({ name, says, next }) => ({ says: `The service ${name} is unhealthy: ${says}.`, next }))
+      .map(({ name, says, next }) => {
+        const held = explainHeldVolumes(volumes, [name])
+        return { says: `The service ${name} is unhealthy: ${says}.${held.says}`, next: [...held.next, ...next] }
+      })
   },
 }
 
