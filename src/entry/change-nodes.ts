@@ -34,7 +34,7 @@ export const runNodeMaintain = (command: RunCommand, flags: PlanCommandFlags & M
   planAndRun(
     command,
     flags,
-    (ctx, options) => getRolloutStrategy(ctx).planMaintenance(ctx, options, whoami().user),
+    (ctx, options) => getRolloutStrategy(ctx).planMaintenance(ctx, options),
     ensureKeyForBackup(command),
   )
 

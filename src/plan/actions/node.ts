@@ -111,7 +111,9 @@ export const nodeActionSchemas = [
    * Deactivates an agent, and has Marathon replace the instances on it that their apps can't spare at once. Each
    * replacement gets `within` seconds to serve.
    */
-  declareAction('move-instances', { ...agent, within: z.number(), every: z.number() }),
+  declareAction('move-instances', { ...agent, within: z.number(), every: z.number() }).withTraits({
+    describe: () => ["deactivate it, and replace what its apps can't spare at once"],
+  }),
   /** Activates an agent, unless its drain has begun. */
   declareAction('reopen-agent', { ...agent }),
   /** Deactivates an agent: its tasks keep running, but no new ones start. */

@@ -74,6 +74,7 @@ export function planOutages(view: ServicesView, now: number, question: OutageQue
     stayDown === true ||
     question.asksOnlyNames === true ||
     rank(outcome) > 0 ||
+    outcome.impact.service.holds !== undefined ||
     outcome.impact.service.kind === 'framework'
   const neededNames = risky.flatMap(outcome => (outcome.needs === 'name' ? getAppOutageRisk(getName(outcome)) : []))
   const covered = risky.filter(({ needs }) => needs !== 'name').map(getName)

@@ -27,7 +27,7 @@ interface RolloutStrategy {
     flags: NodeRestartFlags & Pick<EnsembleUpgradeFlags, 'installCommand'>,
   ): Promise<DcosPlan>
   planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
-  planMaintenance(ctx: ClusterContext, flags: MaintainFlags, operatorName: string): Promise<DcosPlan>
+  planMaintenance(ctx: ClusterContext, flags: MaintainFlags): Promise<DcosPlan>
   planRehearsal(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   /** Chooses among the nodes that run ZooKeeper. */
   chooseByRank(waitingNodes: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>

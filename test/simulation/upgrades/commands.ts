@@ -72,7 +72,7 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
         names: positionals.slice(2),
         keepsTasks: flags['keep-tasks'],
       } as const
-      return start(await strategy.planMaintenance(ctx, request, 'ann'))
+      return start(await strategy.planMaintenance(ctx, request))
     }
     case 'node reinstall':
       return start(await planNodeReinstall(ctx, target, flags, 'ann'))

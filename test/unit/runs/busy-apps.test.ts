@@ -142,7 +142,7 @@ describe('a missing instance', () => {
     const { fake, add, end } = cluster()
     add('/db', ['a1', 'a1', 'a2', 'a3', 'a4'], { holds: 'volume' })
     const flags = { names: ['a1'], reboot: 'always', reason: 'test', accept: ['app-outage:/db'] } as const
-    const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+    const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
     end('/db', 'a1')
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({
@@ -167,7 +167,7 @@ test('a replica whose health check has no result in Mesos gives no capacity, alt
   Object.assign(getApp('/db'), { instances: 3, healthChecks: [{}], tasksHealthy: 3, upgradeStrategy })
   const flags = { names: ['a3'], reboot: 'always', reason: 'test' } as const
 
-  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
 
   expect(await run.ask('agents/a3/can-lose-tasks')).toMatchObject({
     well: false,
@@ -412,7 +412,7 @@ test('an app of an ignored group needs no acceptance for its outage, and is not 
   const { fake, add, end } = cluster({ ignoredGroups: ['/preview'] })
   add('/preview/a', ['a1'])
   const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
-  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann'))
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
   expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
   run.begin('a1')
   end('/preview/a', 'a1')

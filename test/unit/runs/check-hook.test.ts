@@ -109,7 +109,7 @@ test('the plan names its program, and --plan does not run it', async () => {
   const ran = join(scratch(), 'ran')
   const { ctx } = fakeContext({ file: { hooks: { check: `touch ${ran}` } } })
   const flags = { names: ['a1'], reboot: 'never', command: 'true', keepsTasks: true, reason: 'test' } as const
-  const plan = await getRolloutStrategy(ctx).planMaintenance(ctx, flags, 'ann')
+  const plan = await getRolloutStrategy(ctx).planMaintenance(ctx, flags)
 
   expect(await describePlanReadiness(plan, ctx)).toContain('hooks.check was not asked')
   expect(noteTexts(plan)).toContain('hooks.check runs `touch …` on this host, for up to 5m.')

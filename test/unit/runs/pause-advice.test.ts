@@ -32,7 +32,7 @@ const by = { ...whoami(), token: 1 }
 const stateOf = (plan: DcosPlan, ...events: RunEvent[]) =>
   replayRunEvents([{ event: 'run-started', run, plan, by }, ...events]) ?? expect.unreachable()
 const maintain = ({ ctx }: FakeContext) =>
-  getRolloutStrategy(ctx).planMaintenance(ctx, { names: ['a1'], reboot: 'always', reason: 'r' }, 'ann')
+  getRolloutStrategy(ctx).planMaintenance(ctx, { names: ['a1'], reboot: 'always', reason: 'r' })
 const overrideAt = (plan: DcosPlan, part: string) =>
   suggestForPausedRun({ part, why: 'gate', reason: '' }, stateOf(plan))
     .map(String)

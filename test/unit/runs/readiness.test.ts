@@ -20,11 +20,7 @@ afterEach(() => void vi.restoreAllMocks())
 const findBlockers = async (...args: Parameters<typeof askFirstChecks>) => (await askFirstChecks(...args)).blockers
 
 const maintain = ({ ctx }: FakeContext, name = 'a1') =>
-  getRolloutStrategy(ctx).planMaintenance(
-    ctx,
-    { names: [name], reboot: 'always', reason: 'r', accept: ['task-loss'] },
-    'ann',
-  )
+  getRolloutStrategy(ctx).planMaintenance(ctx, { names: [name], reboot: 'always', reason: 'r', accept: ['task-loss'] })
 const drain = ({ ctx }: FakeContext, name = 'a1') => planNodeDrain(ctx, { names: [name] })
 
 function withoutScheduler(fake: FakeContext): void {
@@ -88,7 +84,7 @@ test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
   [
     'maintenance',
     ({ ctx }, flags) =>
-      getRolloutStrategy(ctx).planMaintenance(ctx, { names: ['a1'], reboot: 'always', reason: 'r', ...flags }, 'ann'),
+      getRolloutStrategy(ctx).planMaintenance(ctx, { names: ['a1'], reboot: 'always', reason: 'r', ...flags }),
   ],
 ])('a %s that would be refused for a risk does not say that it can start', async (_, plan) => {
   const show = async (flags: object) => {

@@ -44,7 +44,7 @@ function cluster(holds: FakeTask['holds'], { name = 'store', kind = '', checkpoi
       const task = framework.tasks.findLast(({ slave_id: agentId }) => agentId === fake.agent(node).id)
       return Object.assign(task ?? expect.unreachable(), { state, statuses: [{ state, timestamp: 2000 }] })
     },
-    plan: (more = {}) => strategy.planMaintenance(fake.ctx, { ...flags, reboot: 'always', ...more }, 'ann'),
+    plan: (more = {}) => strategy.planMaintenance(fake.ctx, { ...flags, reboot: 'always', ...more }),
     planRestart: () => strategy.planRestart(fake.ctx, flags, 'ann'),
   }
 }

@@ -35,7 +35,7 @@ afterEach(() => void vi.useRealTimers())
 
 const fresh = ({ ctx }: FakeContext) => ({ ...ctx, cache: new Map() })
 const maintain = (fake: FakeContext, names: readonly string[], accept: readonly string[] = []) =>
-  getRolloutStrategy(fake.ctx).planMaintenance(fresh(fake), { names, reboot: 'always', reason: 'r', accept }, 'ann')
+  getRolloutStrategy(fake.ctx).planMaintenance(fresh(fake), { names, reboot: 'always', reason: 'r', accept })
 const drain = (fake: FakeContext, names: readonly string[]) => planNodeDrain(fresh(fake), { names })
 const needs = async (plan: Promise<DcosPlan>) => listMissingAcceptances(await plan)
 const textOf = async (plan: Promise<DcosPlan>) => (await plan).notes.flatMap(formatListNote).join('\n')
@@ -118,6 +118,7 @@ describe('the plan', () => {
     expect(await needs(drain(fake, ['a1']))).toEqual([])
     expect(await needs(drain(fake, ['a1', 'a2']))).toEqual(['app-outage:/db', 'app-outage:/proxy'])
     expect(await needs(maintain(fake, ['a1', 'a2']))).toEqual([])
+    expect(await textOf(maintain(fake, ['a1', 'a2']))).toContain('/db loses 1 of 3 instances with a1')
   })
 
   test('a drain does not wait for an instance for which it has found no room', async () => {

@@ -76,11 +76,7 @@ function clusterWithKafka(): FakeContext {
 }
 
 const plan = ({ ctx }: Pick<FakeContext, 'ctx'>, flags: Partial<MaintainFlags> = {}) =>
-  getRolloutStrategy(ctx).planMaintenance(
-    ctx,
-    { names: [], agents: true, reboot: 'always', reason: 'test', ...flags },
-    'ann',
-  )
+  getRolloutStrategy(ctx).planMaintenance(ctx, { names: [], agents: true, reboot: 'always', reason: 'test', ...flags })
 
 function rolloutOf({ stages }: DcosPlan) {
   const rolling = stages.flatMap(({ parts }) => parts).find(part => part.kind === 'rolling')

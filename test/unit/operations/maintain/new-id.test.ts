@@ -24,7 +24,7 @@ async function afterBoot() {
   const fake = fakeContext()
   const a1 = Object.assign(fake.agent('a1'), { reserved: [volume], placement: { resources: { mem: 2048 } } })
   const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
-  const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann')
+  const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags)
   const oldId = a1.id
   Object.assign(a1, { id: 'new-S7', placement: { resources: { mem: 2040 } } })
   invalidateRequestCache(fake.ctx)

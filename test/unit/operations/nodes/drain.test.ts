@@ -78,7 +78,8 @@ describe('the plan', () => {
          Steps for a1:
            ? Apps and services can do without a1 (waits up to 10 min)
            ? Mesos can drain a1 (waits up to 2 min)
-           > Deactivate a1, and move what its apps can't spare at once
+           > Move instances off a1
+               deactivate it, and replace what its apps can't spare at once
            ? Apps and services can do without a1 (waits up to 10 min)
            ? Mesos can drain a1 (waits up to 2 min)
            > Drain a1

@@ -42,7 +42,7 @@ test.each([
 ])('after a failed step on an agent that is down, its advice is kept: %s', async (remedy, firstAdvice) => {
   const fake = fakeContext()
   const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
-  const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags, 'ann')
+  const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags)
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const absent = [{ node: 'a1', id: fake.agent('a1').id }]
   const stop = { part: 'agents/a1/reboot', why: 'step', reason: '', absent, ...(remedy && { remedy }) } as const
