@@ -135,7 +135,8 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
   const convert = (task: Task, isCompleted: boolean): TaskWithResources => {
     const { timestamp = 0, healthy = !expectsResult(task), check_status: check } = task.statuses.at(-1) ?? {}
     const isReady = check?.type !== 'COMMAND' || check.command?.exit_code === 0
-    const sharesVolume = isInPodWithVolume(task) || (isCompleted && kindsWithVolume.has(getKind(task)))
+    const hasEnded = isCompleted || getTaskOutcome(task) !== 'running'
+    const sharesVolume = isInPodWithVolume(task) || (hasEnded && kindsWithVolume.has(getKind(task)))
     const hasReservation = task.resources.some(({ role, reservations }) => role !== '*' || reservations.length > 0)
     // An executor that kills its task for a failed health check says so (apache/mesos src/launcher/executor.cpp).
     const outcome =

@@ -124,7 +124,13 @@ function countInstances(
     ),
   )
   const serves = ({ mayServe, names }: Instance): boolean => mayServe && names.every(name => serving.has(name))
-  const unsettled = tasks.filter(({ seen: { name, node } }) => !serving.has(name) && !drainedNodes.has(node))
+  // A framework's next task has another id, and the same name.
+  const replaced = new Set(
+    running.flatMap(({ task, seen }) => (!seen.isApp && serving.has(seen.name) ? task.name : [])),
+  )
+  const unsettled = tasks.filter(
+    ({ task, seen: { name, node } }) => !serving.has(name) && !replaced.has(task.name) && !drainedNodes.has(node),
+  )
   // A task that is staging has no status yet.
   const getTime = ({ task }: ListedTask): number =>
     task.changedAt || (task.outcome === 'running' ? Date.now() / 1000 : 0)

@@ -8,7 +8,7 @@ import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { sanitizeName } from '../../plan/values.ts'
+import { sanitizeServiceName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
@@ -124,7 +124,7 @@ async function describeRemainingDrain(
   const absentFramework = agentTasks.find(({ framework }) => !framework.connected)?.framework
   if (absentFramework)
     return {
-      saw: `all tasks on ${node} have ended, but the scheduler of ${sanitizeName(absentFramework.name)} is not connected and has not acknowledged it`,
+      saw: `all tasks on ${node} have ended, but the scheduler of ${sanitizeServiceName(absentFramework.name)} is not connected and has not acknowledged it`,
       remedy: await suggestForAbsentScheduler(ctx, absentFramework),
     }
   // No task is left, which happens after a framework is removed: Mesos then ends the drain only when the agent

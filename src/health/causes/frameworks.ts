@@ -4,7 +4,7 @@ import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
-import { sanitizeName } from '../../plan/values.ts'
+import { sanitizeServiceName } from '../../plan/values.ts'
 import { type AppsSummary, getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import type { CauseFoundByRule, DiagnosisRule } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
@@ -22,7 +22,7 @@ const frameworkDisconnected: DiagnosisRule = {
     }
     const lostFrameworkNames = otherFrameworks
       .filter(({ canLaunchTasks, runningTasks, name }) => !canLaunchTasks && (runningTasks > 0 || name === 'metronome'))
-      .map(({ name }) => sanitizeName(name))
+      .map(({ name }) => sanitizeServiceName(name))
     if (lostFrameworkNames.length === 0) return []
     return [
       {

@@ -186,6 +186,19 @@ describe('the plan', () => {
     expect(await needs(maintain(fake, ['a1']))).toEqual(names)
   })
 
+  test('does not wait for a pod on a drained agent, although another one has just been replaced', async () => {
+    const { fake } = cluster()
+    const pod = (n: number, state = 'TASK_RUNNING') => ({
+      ...{ id: `node-${n}__${state}`, name: `node-${n}-server`, pod: `p${n}-${state}`, holds: 'volume' as const },
+      ...{ slave_id: fake.agent(`a${n}`).id, state, statuses: [{ state, timestamp: now() }] },
+    })
+    const tasks = [pod(1, 'TASK_KILLED'), pod(2), pod(3, 'TASK_KILLED'), pod(3)]
+    fake.frameworks.push({ id: 'F', name: 'store', roles: [], connected: true, tasks })
+    fake.agent('a1').drain = 'DRAINED'
+
+    expect(await needs(drain(fake, ['a2']))).toEqual(['app-outage:store'])
+  })
+
   test('a restart that ends more tasks than an app can spare needs its name too', async () => {
     const { add, plan } = cluster()
     add('/raft', ['a1', 'a1', 'a2'], { isDocker: true })
