@@ -33,6 +33,8 @@ export interface Impact {
   readonly lost: readonly Instance[]
   readonly lostCount: number
   readonly hasCrashed: boolean
+  /** Those that end and serve, but are young after a crash, if the app could not spare them. Time tells whether they last. */
+  readonly doubtful: readonly Instance[]
   /** The acceptance that the loss needs: a bare one, or one with the name of the service. */
   readonly needs: 'app-outage' | 'task-loss' | 'name' | undefined
   /** The tasks that must be back first, whatever was accepted. */
@@ -71,7 +73,7 @@ export function createTurnJudge({ services, ledger, missing }: ServicesView): (t
   const judge = (key: string, service: Service, { nodes, ends, others = new Map() }: Turn): Impact => {
     const { instances, holds, kind, wantedCount } = service
     const hasCrashed = crashing.has(key)
-    // The young task of an app that crashes is nothing to keep, unless it makes a quorum.
+    // The young task of an app that crashes may be about to end anyway. With volumes, it still makes a quorum.
     const counts = ({ mayServe, names }: Instance): boolean =>
       mayServe &&
       (!hasCrashed || (holds !== undefined && wantedCount > 1) || names.some(name => ledger.tasks.has(name)))
@@ -96,7 +98,10 @@ export function createTurnJudge({ services, ledger, missing }: ServicesView): (t
     const awaited = lost.length > 0 && (goesOneByOne || isTooMuch) ? lacks : []
     const isBeyond = lostCount > 0 && lostCount + (holds ? downCount : 0) > spare
     const needs = findNeed(service, ending.length > 0, isBeyond)
-    return { service, size, spare, downCount, lost, lostCount, hasCrashed, needs, awaited, sharedWith }
+    const serving = ending.filter(({ mayServe }) => mayServe && service.servingCount > 0)
+    const isRisky = kind !== 'framework' && serving.length + countDown(service) > countSpare(service)
+    const doubtful = isRisky ? serving.filter(instance => !counts(instance)) : []
+    return { service, size, spare, downCount, lost, lostCount, hasCrashed, doubtful, needs, awaited, sharedWith }
   }
 
   return turn =>

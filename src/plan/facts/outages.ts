@@ -107,7 +107,13 @@ function findOutcomes(
   now: number,
   { findShortages, stayDown }: OutageQuestion,
 ): readonly Outcome[] {
-  const hit = impacts.filter(({ lostCount, needs }) => lostCount > 0 || needs)
+  const hit = impacts.flatMap((impact): Impact | [] => {
+    const { service, doubtful, lostCount, needs } = impact
+    // By its turn, it may have lasted.
+    if (service.wantedCount === 1 && doubtful.length > 0)
+      return { ...impact, size: 1, lost: doubtful, lostCount: 1, needs: 'app-outage' }
+    return lostCount > 0 || needs ? impact : []
+  })
   const requests = hit.flatMap(impact => {
     const { service, lost } = impact
     const instances = stayDown && service.kind !== 'framework' && !service.holds ? lost : listExcess(impact)

@@ -1,5 +1,6 @@
 // The gate that says whether an agent may go down now, for every command that takes one down.
 
+import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { isAwaitingReregistration, type MesosAgent } from '../../clients/mesos/agents.ts'
@@ -17,7 +18,7 @@ import { createTurnJudge, getServiceName, type Impact, isTolerated, listExcess }
 import { describeImpact } from '../../plan/facts/outage-notes.ts'
 import type { Shortage } from '../../plan/facts/outages.ts'
 import type { Service } from '../../plan/facts/services.ts'
-import { isPinned, type MissingTask, type SeenTask } from '../../plan/facts/task-ledger.ts'
+import { isPinned, type MissingTask, type SeenTask, steadySeconds } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { type LedgerView, readLedger } from './ledger.ts'
@@ -68,6 +69,7 @@ export const mayGoDownCheck: GateCheck<'may-go-down'> = async (check, ctx, signa
     ...(survival ? [survival.verdict] : []),
     ...(awaited.size > 0 ? [withoutFlapping(lacks)] : [lacks]),
     ...(await judgeLosses(ctx, check, impacts)),
+    ...judgeDoubts(check, impacts),
     ...(await askSdkPlans(
       ctx,
       asked.map(({ service }) => service),
@@ -123,6 +125,18 @@ async function judgeLosses(ctx: ClusterContext, check: MayGoDown, impacts: reado
   )
   const remedy = suggest`let jobs finish, bring back what is down, or make room on other agents; or let these tasks end:  ${gateOverrideCommandTemplate}`
   return [{ well: false, saw, wanted, remedy, differences: texts.map(({ loss }) => `before ${check.node}: ${loss}`) }]
+}
+
+/** Within minutes, a young task has lasted and counts, or it has crashed. An app that always crashes pauses nothing. */
+function judgeDoubts(check: MayGoDown, impacts: readonly Impact[]): CheckVerdict[] {
+  const names = impacts.flatMap(impact => {
+    const isSingle = impact.service.wantedCount === 1
+    const isAccepted =
+      (isSingle && check.restart) || isTolerated({ ...impact, needs: isSingle ? 'app-outage' : 'name' }, check)
+    return impact.doubtful.length > 0 && !isAccepted ? getServiceName(impact.service) : []
+  })
+  const saw = `${formatShortList(names)} crashed lately, and the new tasks on ${check.node} have not lasted ${formatDuration(steadySeconds)} yet`
+  return names.length > 0 ? [{ well: false, saw, wanted, onlyWarns: true }] : []
 }
 
 /** Says why the agent's turn can't be judged, or would differ from the plan. */

@@ -220,6 +220,38 @@ describe('the run', () => {
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false })
   })
 
+  test.each([
+    ['a1', 'a1', 'a1'],
+    ['a1', 'a2'],
+  ])(
+    'waits until the tasks on %s, %s of an app that has crashed lately count, and then keeps them',
+    async (...nodes) => {
+      const { fake, add, start, end, getApp } = cluster()
+      add('/young', ['a1'], {}, 15)
+      end('/young', 'a1')
+      for (const node of nodes) start('/young', node)
+      getApp('/young').instances = 3
+      const run = fakeRun(fake, await drain(fake, ['a1']))
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, onlyWarns: true })
+
+      pass(300)
+
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+      expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: nodes.length < 3 })
+    },
+  )
+
+  test('an app with one instance that has crashed lately needs its acceptance, and is then not waited for', async () => {
+    const { fake, add, start, end } = cluster()
+    add('/young', ['a1'], {}, 15)
+    end('/young', 'a1')
+    start('/young', 'a1')
+    const plan = maintain(fake, ['a1'])
+
+    expect(await needs(plan)).toEqual(['app-outage'])
+    expect(await fakeRun(fake, await plan).ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+  })
+
   test('drains only once the instances have moved', async () => {
     const { fake, add } = cluster()
     add('/raft', ['a1', 'a1', 'a2'])
