@@ -27,6 +27,18 @@ test.each([
   ['nothing after a recovery', [runOf('restore-zookeeper', 2), runOf('recover', 1)], 'a1', undefined],
   ['an old restore that has kept the volume', [runOf('restore-zookeeper', 40)], 'a1', 'restore-zookeeper-40'],
   ['no other old restore', [runOf('restore-zookeeper', 40)], 'a2', undefined],
+  [
+    'nothing if a later restore has kept the volume',
+    [runOf('restore-zookeeper', 2), runOf('restore', 1)],
+    'a1',
+    undefined,
+  ],
+  [
+    'nothing if a later restore may be the cause',
+    [runOf('restore-zookeeper', 2), runOf('restore', 1)],
+    'a2',
+    undefined,
+  ],
   ['nothing without a journal', [], 'a1', undefined],
 ])('it is %s', async (_, runs, agent, expected) => {
   vi.mocked(listRuns).mockResolvedValue(runs)
