@@ -112,10 +112,10 @@ export async function findImmovable(
 async function judgeLosses(ctx: ClusterContext, check: MayGoDown, impacts: readonly Impact[]): Promise<CheckVerdict[]> {
   // The tasks that a restart ends have acceptances of their own.
   const open = impacts.filter(impact => !isTolerated(impact, check) && (!check.restart || impact.needs === 'name'))
-  const immovable = check.movesFirst ? await findImmovable(ctx, open, check.node) : undefined
+  const immovable = check.endsAll ? await findImmovable(ctx, open, check.node) : undefined
   const texts = open.flatMap(impact => {
     const shortage = immovable?.get(impact.service)
-    if (immovable && !shortage && listExcess(impact).length > 0) return []
+    if (check.movesFirst && !shortage && listExcess(impact).length > 0) return []
     return { loss: describeImpact(impact), reason: shortage ? ` (${shortage.reason})` : '' }
   })
   if (texts.length === 0) return []

@@ -271,6 +271,7 @@ describe('the run', () => {
     for (const name of ['a2', 'a3', 'a4']) fake.agent(name).deactivated = true
 
     expect((await run.ask('agents/a1/can-lose-tasks')).saw).toContain('(no other agent is active)')
+    expect((await run.ask('agents/a1/drain-can-lose-tasks')).saw).toContain('(no other agent is active)')
   })
 
   test.each([
