@@ -13,7 +13,7 @@ import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-clie
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { StoppedSchedulers } from '../../../plan/actions/restore.ts'
 import type { AwaitedServices } from '../../../plan/checks.ts'
-import type { KeyNote } from '../../../plan/notes.ts'
+import { changeNote, type KeyNote } from '../../../plan/notes.ts'
 import type { RestoredZnodes } from '../../../plan/volumes.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { fetchLiveApps } from '../../apps/app-sources.ts'
@@ -55,10 +55,10 @@ export async function assessSchedulers(
   const changedRoots = schedulers.flatMap(({ root, isChanged }) => (isChanged ? root : []))
   const versionNotes = await checkMarathonVersions(ctx, { ...restored, znodes: backedUp }, changedRoots)
   const isOfSdkService = options.scope.kind === 'path' && options.scope.service && getSdkServiceName(top) !== undefined
-  const { stop, settings } = isOfSdkService
+  const { stop, settings, notes } = isOfSdkService
     ? await planServiceRestart(ctx, manifest, options, top)
-    : { stop: await planSchedulerStop(ctx, top, schedulers), settings: undefined }
-  const plain = { touchesScheduler: schedulers.length > 0, stop, settings, notes: versionNotes }
+    : { stop: await planSchedulerStop(ctx, top, schedulers), settings: undefined, notes: [] }
+  const plain = { touchesScheduler: schedulers.length > 0, stop, settings, notes: [...versionNotes, ...notes] }
   const hasVolumes = top === '/' || isUsualRoot(top) || restored.znodes.some(({ root }) => isTouchedBy(restored, root))
   if (isEnsemble(ctx) || !hasVolumes) return plain
   const atRisk = await assessVolumes(ctx, restored)
@@ -82,7 +82,7 @@ export async function assessSchedulers(
     volumes,
     // A scheduler that somebody has stopped stays so, and ends no task in this run.
     awaited: stop?.app || stop?.units.some(({ scheduler }) => scheduler === 'marathon') ? restarts.awaited : undefined,
-    notes: [...versionNotes, ...settingsNotes, ...restarts.notes],
+    notes: [...plain.notes, ...settingsNotes, ...restarts.notes],
   }
 }
 
@@ -112,5 +112,8 @@ async function planServiceRestart(ctx: ClusterContext, manifest: Manifest, optio
     )
   const live = (await fetchLiveApps(ctx)).find(({ id }) => id === app.id)
   const instances = live ? getInstanceCount('app', live.definition) : 0
-  return { stop: { units: [], app: { id: app.id, instances } }, settings: source }
+  const note = changeNote(
+    `The scheduler ${app.id} ${live ? 'restarts' : 'is created'} with its settings from the backup.`,
+  )
+  return { stop: { units: [], app: { id: app.id, instances } }, settings: source, notes: [note] }
 }

@@ -149,6 +149,7 @@ export async function planSubtreeRestore(
         ? { ...difference, liveTree: { ...difference.liveTree, sessionByEphemeralPath: new Map() } }
         : difference,
     oldestZookeeperVersion,
+    restoresSettings: schedulers.settings !== undefined,
     maxBufferBytes: juteMaxBufferLimits.length > 0 ? Math.min(...juteMaxBufferLimits) : defaultMaxBufferBytes,
     warnings: [
       ...describeExceededQuotas(liveQuotas, difference, chroot),

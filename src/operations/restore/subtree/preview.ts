@@ -34,6 +34,8 @@ export interface SubtreePreviewInput {
   readonly oldestZookeeperVersion: string | undefined
   /** The smallest jute.maxbuffer of the servers. */
   readonly maxBufferBytes: number
+  /** The run also restores the app of a scheduler. */
+  readonly restoresSettings?: boolean
 }
 
 /** What a request needs besides the data of its znode. */
@@ -47,7 +49,13 @@ const toPaths = (znodeKeys: readonly ByteString[]): readonly string[] =>
   znodeKeys.map(znodeKey => znodeKeyToPath(znodeKey === '/' ? '' : znodeKey))
 const formatPaths = (znodeKeys: readonly ByteString[]): string => formatShortList(toPaths(znodeKeys))
 
-function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
+function describeChanges({
+  restore,
+  desired,
+  stateLabel,
+  subtreeDiff,
+  restoresSettings,
+}: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, liveTree } = subtreeDiff
   const buildChangeListNote = (actionLabel: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
     changes.length > 0 &&
@@ -58,7 +66,10 @@ function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreeP
   const existingZnodeAclEdits = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
     `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
-    isSubtreeDiffEmpty(subtreeDiff) && changeNote('Nothing to do: it already matches the backup.'),
+    isSubtreeDiffEmpty(subtreeDiff) &&
+      changeNote(
+        restoresSettings ? 'Its znodes match the backup already.' : 'Nothing to do: it already matches the backup.',
+      ),
     buildChangeListNote('Will create', creates),
     buildChangeListNote('Will update the data of', sets),
     buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),

@@ -304,6 +304,15 @@ describe('on a real server', unless(ensembleUnavailable), () => {
       expect(site.starts[0]?.[path]).toHaveLength(0)
     })
 
+    test('says that it creates a deleted scheduler, also if the znodes are as they were', async () => {
+      const site = await cluster(kafkaWith(0), kafkaWith(0), [], { id: '/', apps: [schedulerApp(1)], groups: [] })
+
+      const notes = JSON.stringify((await site.plan('service:kafka')).notes)
+
+      expect(notes).toContain('The scheduler /kafka is created with its settings from the backup.')
+      expect(notes).not.toContain('Nothing to do')
+    })
+
     test('starts an SDK service with the settings that fit its znodes, also after a pause', async () => {
       const groups = { id: '/', apps: [schedulerApp(2)], groups: [] }
       const site = await cluster(kafkaWith(0), kafkaWith(0, 1), [kafkaRoot], groups)
