@@ -3,6 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
+import { getNameOfBackupBeforeRestore } from '../../store/manifest.ts'
 import { findNewestGoodBackup, getNewestIntactBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { findNormalSizes, type NormalSizes } from '../../store/normal-size.ts'
 import { getChroot } from '../config/connect.ts'
@@ -72,9 +73,18 @@ export async function findNewestBackup(
 /**
  * Returns the last good backup that finished before `cutoffIsoTime` (ISO 8601). Used only for hints, so a slow or
  * failing store gives undefined.
+ * @param restoreRun if that run has begun with a backup, it is the one
  */
-export async function findLastBackupBefore(ctx: ClusterContext, cutoffIsoTime: string): Promise<string | undefined> {
-  const lookup = findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(cutoffIsoTime))
-  return (await withTimeLimit(10_000, lookup, () => new OperationError('no answer')).catch(() => undefined))?.newest
-    ?.backup
+export async function findLastBackupBefore(
+  ctx: ClusterContext,
+  cutoffIsoTime: string,
+  restoreRun?: string,
+): Promise<string | undefined> {
+  const find = async (): Promise<string | undefined> => {
+    const own = restoreRun && (await (await getBackupCatalog(ctx)).get(getNameOfBackupBeforeRestore(restoreRun)))
+    if (own && own.kind === 'whole') return own.backup
+    return (await findNewestBackup(ctx, ({ finished }) => Date.parse(finished) < Date.parse(cutoffIsoTime))).newest
+      ?.backup
+  }
+  return withTimeLimit(10_000, find(), () => new OperationError('no answer')).catch(() => undefined)
 }

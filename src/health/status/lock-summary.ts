@@ -111,7 +111,7 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
   }
   const says = `${runSubject} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
-  const backupId = isDestructiveRestore(restoreScope) ? await findLastBackupBefore(ctx, since) : undefined
+  const backupId = isDestructiveRestore(restoreScope) ? await findLastBackupBefore(ctx, since, lock.run) : undefined
   const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), backupId)
   const pausedRun = { mayHaveStopped: 'all', nextAfterCause: next } as const
   return { says: backupId === undefined ? says : `${says} The last backup before it is ${backupId}.`, next, pausedRun }

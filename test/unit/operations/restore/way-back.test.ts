@@ -6,6 +6,7 @@ import { resolveBackupName } from '../../../../src/backup/read/find-backup.ts'
 import { getSuggestedArgs } from '../../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { findNormalSizesInStores, getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
+import { summarizeLockHolder } from '../../../../src/health/status/lock-summary.ts'
 import { planRestore, type RestoreFlags } from '../../../../src/operations/restore/plan-restore.ts'
 import {
   describeWayBack,
@@ -99,6 +100,17 @@ describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 120_000
       run: 'finished',
     })
     expect(await config()).toBe('newer')
+  })
+
+  test('is undone from that backup also by the advice of status, and not from its own source', async () => {
+    const { open, plan } = await world()
+    await runOf(await plan(), run).start(open())
+    const who = { user: 'ann', host: 'desk', pid: 1, token: 1 }
+    const lock = { cluster: open().file.cluster.id, run, runbook: 'restore', who, since: '2026-11-21T03:00:00Z' }
+
+    const summary = await summarizeLockHolder(open(), { ...lock, restores: { only: 'path:/w', how: 'mirror' } })
+
+    expect(summary.run.next.join()).toContain(`dcosctl restore ${before} --only path:/w`)
   })
 
   test('leaves a backup that is neither the latest nor a baseline, and that prune keeps for 30 days', async () => {
