@@ -46,8 +46,8 @@ export const maintenanceMutations: readonly Mutation[] = [
     name: 'spare/room',
     rule: 'Instances move only where there is room.',
     file: 'src/runs/rollout/may-go-down-gate.ts',
-    find: 'immovable && !shortage &&',
-    replace: 'immovable &&',
+    find: 'check.movesFirst && !shortage &&',
+    replace: 'check.movesFirst &&',
     tests: ['test/unit/runs/spare-instances.test.ts'],
   },
   {
