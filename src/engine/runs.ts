@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises'
 import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { errorMessage, hasErrorCode, ignoreMissing } from '../base/errors.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { readJournal } from './journal-file.ts'
 import { type RunState, replayRunEvents } from './state.ts'
 
@@ -37,10 +38,27 @@ export type ListedRun = { readonly run: string; readonly folder: string } & (
   | { readonly readError: unknown; readonly reason: string }
 )
 
+const maxOpenJournals = 16
+
+/** Oldest first. */
+const listRunNames = async (runsFolder: string): Promise<string[]> =>
+  ((await ignoreMissing(readdir(runsFolder))) ?? []).sort()
+
 /** Returns all runs in the folder, oldest first. */
 export async function listRuns(runsFolder: string): Promise<ListedRun[]> {
-  const runIds = (await ignoreMissing(readdir(runsFolder))) ?? []
-  return Promise.all(runIds.sort().map(runId => readRun(runsFolder, runId)))
+  return mapParallel(await listRunNames(runsFolder), maxOpenJournals, runId => readRun(runsFolder, runId))
+}
+
+/** Returns the newest run that matches, and reads no older one. */
+export async function findLatestRun(
+  runsFolder: string,
+  matches: (run: ListedRun) => boolean,
+): Promise<ListedRun | undefined> {
+  for (const runId of (await listRunNames(runsFolder)).reverse()) {
+    const run = await readRun(runsFolder, runId)
+    if (matches(run)) return run
+  }
+  return undefined
 }
 
 /**
@@ -48,7 +66,7 @@ export async function listRuns(runsFolder: string): Promise<ListedRun[]> {
  * resumed.
  */
 export async function findLatestUnfinishedRun(runsFolder: string): Promise<ListedRun | undefined> {
-  return (await listRuns(runsFolder)).findLast(isUnfinished)
+  return findLatestRun(runsFolder, isUnfinished)
 }
 
 export async function readRun(runsFolder: string, runId: string): Promise<ListedRun> {

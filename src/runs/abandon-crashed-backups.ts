@@ -4,7 +4,7 @@ import { errorMessage, OperationError } from '../base/errors.ts'
 import { NoZookeeperServerError } from '../clients/zookeeper/session/errors.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { ClusterLockedError, LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
-import { getRunsFolder, listRuns } from '../engine/runs.ts'
+import type { ListedRun } from '../engine/runs.ts'
 import type { LoadedRun } from './find-run.ts'
 import { cleanUpOrStop } from './interruption.ts'
 import { abandonRun, markJournalAbandoned } from './resume.ts'
@@ -12,8 +12,7 @@ import { abandonRun, markJournalAbandoned } from './resume.ts'
 export const processDiedReason = 'its process died, and backups are not resumed'
 
 /** Restarts the services of crashed backups and releases their locks, since nobody resumes a backup. */
-export async function abandonCrashedBackups(ctx: ClusterContext): Promise<void> {
-  const listedRuns = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
+export async function abandonCrashedBackups(ctx: ClusterContext, listedRuns: readonly ListedRun[]): Promise<void> {
   for (const listedRun of listedRuns) {
     if (!('state' in listedRun)) continue
     const { plan, status } = listedRun.state

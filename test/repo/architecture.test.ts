@@ -141,6 +141,7 @@ const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
     [
       'src/plan/',
       'src/base/errors.ts',
+      'src/base/parallel.ts',
       'src/base/same-json.ts',
       'src/base/text/durations.ts',
       'src/base/text/suggestion.ts',

@@ -22,7 +22,7 @@ import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'
 import { fetchZookeeperMntrCounters } from '../../cluster/discovery/zookeeper-server.ts'
 import { getJournalPath } from '../../engine/journal-file.ts'
-import { getRunsFolder, listRuns } from '../../engine/runs.ts'
+import { findLatestRun, getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { formatCheckTable } from '../checklist/format-results.ts'
 import { runHealthChecks, selectHealthChecks } from '../checklist/select-checks.ts'
@@ -113,11 +113,15 @@ async function describeVersions(ctx: ClusterContext): Promise<string> {
  * latest run.
  */
 async function runSources({ file: clusterFile }: ClusterContext): Promise<readonly Source[]> {
-  const runs = await listRuns(getRunsFolder(process.env, clusterFile.cluster.name))
-  const latest = runs.findLast(run => 'readError' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
+  const runsFolder = getRunsFolder(process.env, clusterFile.cluster.name)
+  const newest = await findLatestRun(runsFolder, () => true)
+  const latest = await findLatestRun(
+    runsFolder,
+    run => 'readError' in run || ('state' in run && run.state.plan.onFailure === 'pause'),
+  )
   const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
-  const debugLogSources = runs
-    .filter(listedRun => listedRun === latest || listedRun === runs.at(-1))
+  const debugLogSources = [latest, newest?.run === latest?.run ? undefined : newest]
+    .filter(listedRun => listedRun !== undefined)
     .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))
   return journal ? [journal, ...debugLogSources] : debugLogSources
 }

@@ -17,6 +17,7 @@ import type { ConfigFlag } from '../../cluster/context/open-store.ts'
 import { getContextForStore, listCopyStoreNames, listStoreNames } from '../../cluster/context/stores.ts'
 import { reuseZookeeperSession } from '../../cluster/discovery/zookeeper-session.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
+import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes } from '../../plan/notes.ts'
 import { listBackupFolders } from '../../store/folders.ts'
@@ -25,6 +26,7 @@ import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
 import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
 import { startRun } from '../start.ts'
+import { expireBackupRuns } from './expire-runs.ts'
 import { type BackupRunResult, backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, parseBusyPolicy, type ScheduledBackupOptions } from './options.ts'
@@ -94,7 +96,11 @@ async function runBackup(ctx: ClusterContext, job: BackupJob): Promise<BackupRun
   const { store, unattended } = job.flags
   const usesOneStore = store !== undefined || listCopyStoreNames(ctx).length === 0
   if (!unattended && usesOneStore) await requireCredentials(getContextForStore(ctx, store))
-  await abandonCrashedBackups(ctx)
+  const earlierRuns = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
+  await abandonCrashedBackups(ctx, earlierRuns)
+  await expireBackupRuns(earlierRuns).catch((error: unknown) =>
+    job.warn(`Old journals can't be deleted: ${errorMessage(error)}`),
+  )
   const firstAttempt = await reuseZookeeperSession(ctx, () => attemptWhenNotBusy(ctx, job))
   if (!hasLostReadLock(firstAttempt)) return firstAttempt
   try {

@@ -3,7 +3,7 @@
 import { renderRunReportHtml } from '../../cli/progress/run-page.ts'
 import { listDisplayedEvents } from '../../engine/journal.ts'
 import { readJournal } from '../../engine/journal-file.ts'
-import { getRunsFolder, listRuns } from '../../engine/runs.ts'
+import { findLatestRun, getRunsFolder } from '../../engine/runs.ts'
 import { type LoadedRun, loadRun } from '../find-run.ts'
 import { getRunStatusLabel } from './format-run.ts'
 
@@ -13,8 +13,10 @@ import { getRunStatusLabel } from './format-run.ts'
  */
 export async function findRunToReport(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
   if (runName !== undefined) return loadRun(clusterName, runName)
-  const listedRuns = await listRuns(getRunsFolder(process.env, clusterName))
-  const latestRun = listedRuns.findLast(listedRun => 'state' in listedRun && listedRun.state.plan.onFailure === 'pause')
+  const latestRun = await findLatestRun(
+    getRunsFolder(process.env, clusterName),
+    run => 'state' in run && run.state.plan.onFailure === 'pause',
+  )
   return loadRun(clusterName, latestRun?.run)
 }
 

@@ -211,7 +211,10 @@ test(
   async () => {
     await killed(started.after, backup)
 
-    await expect(abandonCrashedBackups(worldWithSignal())).rejects.toMatchObject({ code: 'INTERRUPTED' })
+    const ctx = worldWithSignal()
+    const runs = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
+
+    await expect(abandonCrashedBackups(ctx, runs)).rejects.toMatchObject({ code: 'INTERRUPTED' })
     expect(await isLocked()).toBe(false)
   },
 )
