@@ -9,6 +9,7 @@ import { listRollouts } from '../src/plan/estimate.ts'
 import { mapNodesToZones } from '../src/plan/facts/zones.ts'
 import { addNotes, changeNote, type KeyNote, stopNote } from '../src/plan/notes.ts'
 import type { Gate, GateTiming, HookName, Lane, NodeName, PlannedStop, RollingPart, Step } from '../src/plan/types.ts'
+import { countTurns } from '../src/plan/width.ts'
 
 /** As the cluster file has them. */
 type Hooks = { readonly [H in HookName]?: string | undefined } & { readonly timeLimit: string }
@@ -17,6 +18,7 @@ export interface RolloutSettings {
   readonly hooks?: Hooks | undefined
   /** The zones of all agents. */
   readonly zones?: RollingPart['zones']
+  readonly bottleneck?: RollingPart['bottleneck']
   readonly drainedAgents?: readonly NodeName[]
   readonly watched?: DcosPlan['watched']
 }
@@ -87,6 +89,7 @@ export function describeRollout(
   return addNotes({ ...plan, ...fields }, [
     ...(watched ? describeExcusedApps(watched) : []),
     ...rollouts.flatMap(describeZones),
+    ...rollouts.flatMap(describeBottleneck),
     ...rollouts.flatMap(part => describeDrainedCanaries(part, drainedAgents)),
     ...plannedHooks.map(({ note }) => note),
   ])
@@ -115,6 +118,14 @@ function describeZones(rollingPart: RollingPart): KeyNote | [] {
     ([zone, lanes]) => `${zone} (${formatCount(lanes.length, 'agent')})`,
   )
   return stopNote(`One zone at a time: ${formatShortList(zoneTexts)}.`)
+}
+
+function describeBottleneck(part: RollingPart): KeyNote | [] {
+  const { bottleneck, lanes } = part
+  if (!bottleneck || bottleneck.turns <= countTurns(part, 0, lanes.length)) return []
+  return stopNote(
+    `${bottleneck.service} sets the pace: it can spare so little that its agents need ${bottleneck.turns} turns.`,
+  )
 }
 
 function describeDrainedCanaries({ lanes, canaries }: RollingPart, drainedAgents: readonly NodeName[]): KeyNote | [] {

@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../base/text/durations.ts'
 import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
+import { getWidth } from '../plan/width.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { isBlockedByFailures, isCanaryPhase } from './budget.ts'
 import { sleepUnlessAborted } from './countdown.ts'
@@ -66,7 +67,8 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     removeDroppedNodes()
     if (activeLanes.underWay.size === 0 && !mayStartLane()) break
     const awaitsPlannedStop = findPlannedStop(driver.state, 'canaries', rollingPart.id) !== undefined
-    const maxParallelLanes = awaitsPlannedStop || isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
+    const width = getWidth(rollingPart, rollingState.changedNodes.length)
+    const maxParallelLanes = awaitsPlannedStop || isCanaryPhase(rollingPart, rollingState) ? 1 : width
     if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes) {
       await activeLanes.laneEnded.promise
       continue

@@ -155,9 +155,10 @@ function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: reado
 }
 
 function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly string[] {
-  const pickLimits = ({ order: orderRule, atMost, canaries, soak, budget, zones }: DcosRolling) => ({
+  const pickLimits = ({ order: orderRule, atMost, widensEvery, canaries, soak, budget, zones }: DcosRolling) => ({
     order: orderRule,
     atMost,
+    widensEvery,
     canaries,
     soak,
     budget,

@@ -87,6 +87,8 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       ...idAndTitleFields,
       order: z.enum(['as-listed', 'by-rank', 'any']),
       atMost: z.int().min(1),
+      widensEvery: z.int().min(1).exactOptional(),
+      bottleneck: z.strictObject({ service: singleLineSchema, turns: count }).exactOptional(),
       canaries: count,
       soak: z.number().min(0),
       soakGate: gateSchema.exactOptional(),

@@ -101,6 +101,10 @@ export interface RollingPart<A extends ActionData = ActionData, C extends CheckD
   readonly title: string
   readonly order: Order
   readonly atMost: number
+  /** If set, it begins with one lane, and gets another each time so many changed nodes have passed, up to `atMost`. */
+  readonly widensEvery?: number
+  /** A service that lets so few of its nodes go together that they need so many turns. Only for estimates. */
+  readonly bottleneck?: { readonly service: string; readonly turns: number }
   /** The number of lanes that run one at a time at the start. */
   readonly canaries: number
   /** The time to wait after the last canary, in seconds. */

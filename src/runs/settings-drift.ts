@@ -45,7 +45,7 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
   const rollout = listRollingParts(plan).find(({ order }) => order === 'as-listed')
   if (!rollout) return []
   return [
-    ['upgrade.agents.atMost', rollout.atMost, agents.atMost],
+    ['upgrade.agents.atMost', rollout.widensEvery ? 'auto' : rollout.atMost, agents.atMost],
     ['upgrade.agents.canaries', rollout.canaries, agents.canaries],
     // A restart has no soak.
     ...(findUpgradeScriptInPlan(plan) || getRunbookTraits(plan).patchesHosts

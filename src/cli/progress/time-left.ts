@@ -3,6 +3,7 @@
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Plan, RollingPart } from '../../plan/types.ts'
+import { countBottleneckTurns, countTurns } from '../../plan/width.ts'
 import { getPartLabels } from './titles.ts'
 
 interface RollingTimes {
@@ -136,7 +137,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
 }
 
 function secondsLeft(part: RollingPart, times: RollingTimes, secsPerNode: number, nowMs: number): number | undefined {
-  const { lanes, atMost, canaries, soak: plannedSoakSeconds } = part
+  const { lanes, canaries, soak: plannedSoakSeconds } = part
   const activeSecsLeft = [...times.started.values()].map(startMs => Math.max(0, secsPerNode - (nowMs - startMs) / 1000))
   const unstarted = lanes.length - times.doneNodeCount - times.failedNodes.size - activeSecsLeft.length
   if (unstarted + activeSecsLeft.length <= 0) return undefined
@@ -145,6 +146,9 @@ function secondsLeft(part: RollingPart, times: RollingTimes, secsPerNode: number
   const alone = Math.max(0, canariesLeftCount - activeSecsLeft.length)
   const soakSeconds = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : plannedSoakSeconds
   const elapsedSoakSeconds = canariesLeftCount > 0 ? 0 : (nowMs - times.lastFinishMs) / 1000
-  const overlapSecs = ((unstarted - alone) * secsPerNode + activeSecsLeft.reduce((sum, left) => sum + left, 0)) / atMost
+  const activeNodesLeft = secsPerNode > 0 ? activeSecsLeft.reduce((sum, left) => sum + left, 0) / secsPerNode : 0
+  const nodesLeft = unstarted - alone + activeNodesLeft
+  const turns = Math.max(countTurns(part, times.timedCount + alone, nodesLeft), countBottleneckTurns(part, nodesLeft))
+  const overlapSecs = turns * secsPerNode
   return alone * secsPerNode + Math.max(0, soakSeconds - elapsedSoakSeconds) + Math.max(overlapSecs, ...activeSecsLeft)
 }

@@ -265,7 +265,7 @@ export const clusterFileSchema = z.strictObject({
       scriptUrl: z.url().optional(),
       agents: z
         .strictObject({
-          atMost: z.int().min(1).default(1),
+          atMost: z.union([z.int().min(1), z.literal('auto')], 'must be a whole number from 1 on, or auto').default(1),
           canaries: z.int().min(0).default(1),
           soak: durationSchema('5m'),
           failures: z.int().min(0).default(0),

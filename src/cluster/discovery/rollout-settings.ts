@@ -2,7 +2,7 @@
 
 import type { RolloutSettings } from '../../../runbooks/rollout.ts'
 import { type AgentStatus, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
-import type { ServicesView } from '../../plan/facts/may-go-down.ts'
+import { findBottleneck, type ServicesView } from '../../plan/facts/may-go-down.ts'
 import { followTasks, getServiceKey, listCrashingServices } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, type RunMemory } from '../../plan/memory.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -32,7 +32,7 @@ export async function discoverServices(ctx: ClusterContext): Promise<FirstLook> 
 export async function discoverRolloutSettings(
   ctx: ClusterContext,
   agents: readonly { readonly name: NodeName; readonly standing: AgentStatus }[],
-  look?: FirstLook,
+  { look, endsTasks = false }: { readonly look?: FirstLook; readonly endsTasks?: boolean } = {},
 ): Promise<RolloutSettings> {
   const [{ services, ledger }, zones] = await Promise.all([look ?? discoverServices(ctx), discoverZones(ctx, agents)])
   const { frameworks = {}, ignoredGroups = [] } = ctx.file.upgrade
@@ -52,5 +52,6 @@ export async function discoverRolloutSettings(
     }
   })
   const drainedAgents = agents.filter(isAgentDeactivated).map(({ name }) => name)
-  return { hooks: ctx.file.hooks, zones, drainedAgents, watched: { apps, frameworks, ignoredGroups } }
+  const bottleneck = findBottleneck(services, new Set(agents.map(({ name }) => name)), endsTasks)
+  return { hooks: ctx.file.hooks, zones, bottleneck, drainedAgents, watched: { apps, frameworks, ignoredGroups } }
 }

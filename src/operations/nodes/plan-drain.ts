@@ -39,7 +39,7 @@ export interface DrainFlags {
  */
 export async function planNodeDrain(ctx: ClusterContext, flags: DrainFlags): Promise<DcosPlan> {
   const options = await discoverDrainOptions(ctx, flags)
-  return buildDrainPlan(options, (await discoverRolloutSettings(ctx, [], options.look)).watched)
+  return buildDrainPlan(options, (await discoverRolloutSettings(ctx, [], { look: options.look })).watched)
 }
 
 /**

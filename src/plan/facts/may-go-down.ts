@@ -2,7 +2,7 @@
 
 import type { Tolerance } from '../actions/node.ts'
 import type { RunMemory } from '../memory.ts'
-import type { NodeName } from '../types.ts'
+import type { NodeName, RollingPart } from '../types.ts'
 import { sanitizeServiceName } from '../values.ts'
 import { countDown, countSpare, type Instance, type Service } from './services.ts'
 import { getServiceKey, listCrashingServices, type MissingTask } from './task-ledger.ts'
@@ -56,6 +56,28 @@ export function isTolerated({ service, needs }: Impact, tolerance: Tolerance): b
 export const listExcess = ({ service, lost, lostCount, spare }: Impact): readonly Instance[] =>
   service.kind !== 'framework' && !service.holds && spare > 0 && lostCount > spare ? lost.slice(spare) : []
 
+/** No two of its agents go down together, whether or not its tasks end. */
+const isOneByOne = ({ holds, kind, isBatch }: Service): boolean =>
+  holds !== undefined || (kind === 'framework' && !isBatch)
+
+/** Returns the service whose agents among `nodes` need the most turns, however wide a rollout may be. */
+export function findBottleneck(
+  services: ServicesView['services'],
+  nodes: ReadonlySet<NodeName>,
+  endsTasks: boolean,
+): RollingPart['bottleneck'] {
+  const candidates = [...services.values()].flatMap(service => {
+    const hosts = service.instances.flatMap(({ node }) => (nodes.has(node) ? node : []))
+    const agentCount = new Set(hosts).size
+    if (service.isIgnored || agentCount < 2) return []
+    if (isOneByOne(service)) return { service: getServiceName(service), turns: agentCount }
+    if (!endsTasks || service.kind === 'framework') return []
+    const turns = Math.min(agentCount, Math.ceil(hosts.length / countSpare(service)))
+    return { service: getServiceName(service), turns }
+  })
+  return candidates.toSorted((a, b) => b.turns - a.turns)[0]
+}
+
 /** Returns the function that judges a turn. It costs only as much as runs on the turn's agents. */
 export function createTurnJudge({ services, ledger, missing }: ServicesView): (turn: Turn) => readonly Impact[] {
   const missingByKey = Map.groupBy(missing, getServiceKey)
@@ -87,7 +109,7 @@ export function createTurnJudge({ services, ledger, missing }: ServicesView): (t
     const spare = countSpare(service, size)
     const downCount = holds ? countDown(service) : lacks.length
 
-    const goesOneByOne = holds !== undefined || (kind === 'framework' && !service.isBatch)
+    const goesOneByOne = isOneByOne(service)
     const going = kind === 'framework' ? [] : counted.filter(({ node }) => others.get(node))
     const isTooMuch = lost.length > 0 && lostCount + downCount + going.length > spare
     const sharedWith = goesOneByOne

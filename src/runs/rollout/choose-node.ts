@@ -13,6 +13,7 @@ import type { Check } from '../../plan/checks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { mapNodesToZones } from '../../plan/facts/zones.ts'
 import { listLaneSteps, type NodeName, type RollingPart } from '../../plan/types.ts'
+import { getWidth } from '../../plan/width.ts'
 import { createConflictFinder } from './conflicts.ts'
 import { hasDrainBegun, noRun } from './progress.ts'
 
@@ -47,7 +48,8 @@ async function chooseAgentInOrder(
   }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
-  const { atMost, lanes: plannedLanes } = rolling
+  const { lanes: plannedLanes } = rolling
+  const atMost = getWidth(rolling, run.rollings?.get(rolling.id)?.changedNodes.length ?? 0)
   const { agents: agentsFromMesos, unreachable } = await fetchAgents(ctx)
   const allAgents = agentsFromMesos.map(mesosAgent => ({ ...mesosAgent, name: getAgentName(ctx, mesosAgent) }))
   const countsTowardLimit = (nodeName: NodeName) => !underWay.includes(nodeName) && !droppedNodes?.has(nodeName)

@@ -96,6 +96,22 @@ test('a node that is done already is no canary', async () => {
   expect(order).toEqual(['a1', 'a2', 'a3', 'soaked', 'a4', 'a5'])
 })
 
+test('a rollout that widens counts only the nodes that it has changed', async () => {
+  const cluster = new FakeCluster(agents(14), 3)
+  await new Workstation(cluster).execute(agentsPlan(agents(4), {}))
+  const workstation = new Workstation(cluster)
+
+  await workstation.execute(agentsPlan(agents(14), { atMost: 3, widensEvery: 2 }))
+
+  let running = 0
+  const widths = workstation.told.flatMap(({ event }) => {
+    if (event === 'lane-finished') running--
+    return event === 'lane-started' ? ++running : []
+  })
+  expect(widths.slice(0, 8)).toEqual([1, 1, 1, 1, 1, 1, 1, 2])
+  expect(Math.max(...widths)).toBe(3)
+})
+
 test('of two lanes that have stopped, the second may go first if the first waits for it', async () => {
   const cluster = new FakeCluster(agents(2), 2)
   const disk: Disk = []

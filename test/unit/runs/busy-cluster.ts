@@ -9,8 +9,8 @@ export const now = () => Date.now() / 1000
 export const pass = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000)
 
 /** /web has run on a1, a2 and a3 for a day. */
-export function cluster(upgrade = {}) {
-  const fake = fakeContext({ agents: 4, file: { upgrade } })
+export function cluster(upgrade = {}, agents = 4) {
+  const fake = fakeContext({ agents, file: { upgrade } })
   const tasks: FakeTask[] = []
   fake.marathon.apps = []
   fake.frameworks.push({ id: '68f22737-0001', name: 'marathon', roles: [], connected: true, tasks })

@@ -54,6 +54,17 @@ test('after the canary: the soak, and the others side by side', () => {
   expect(left.formatProgress(agents({ canaries: 0 }), 4 * minute)).toBe('1 of 11 done, about 20 min left')
 })
 
+test('a rollout that widens, or has a bottleneck, takes longer than its limit says', () => {
+  const { left, starts, finishes } = hearing()
+  starts(0, 'a1')
+  finishes(4, 'a1')
+
+  expect(left.formatTimeLeft(agents({ widensEvery: 4 }), 4 * minute)).toBe('about 31 min left') // 3 alone, 7 in pairs
+  expect(left.formatTimeLeft(agents({ bottleneck: { service: '/db', turns: 11 } }), 4 * minute)).toBe(
+    'about 45 min left',
+  )
+})
+
 test('further canaries go one at a time', () => {
   const { left, starts, finishes } = hearing()
   starts(0, 'a1')

@@ -135,7 +135,8 @@ const descriptions: Readonly<Record<string, string>> = {
   upgrade: 'How DC/OS or ZooKeeper is upgraded.',
   'upgrade.scriptUrl': 'The URL of dcos_node_upgrade.sh on the bootstrap host.',
   'upgrade.agents': 'How agents are upgraded.',
-  'upgrade.agents.atMost': 'How many agents may be down at the same time.',
+  'upgrade.agents.atMost':
+    'How many agents may be down at the same time. With `auto`, more as they prove healthy, up to a tenth of all.',
   'upgrade.agents.canaries': 'How many agents are upgraded first.',
   'upgrade.agents.soak': 'How long to watch the canaries before the others follow.',
   'upgrade.agents.failures': 'How many agents may fail before the upgrade pauses. A canary may never fail.',

@@ -83,7 +83,12 @@ stoer: { directory: /backups }
     [good.replace(/^ssh:.*\n/m, ''), 'ssh', 'is missing'],
     [good.replace('user: core', 'user: 7'), 'ssh.user', 'must be text; put it in quotes'],
     [good.replace(/^masters:\n(.*\n){3}/m, 'masters: m1\n'), 'masters', 'must be a list'],
-    [`${good}upgrade: { agents: { atMost: none } }\n`, 'upgrade.agents.atMost', 'must be a number'],
+    [
+      `${good}upgrade: { agents: { atMost: none } }\n`,
+      'upgrade.agents.atMost',
+      'must be a whole number from 1 on, or auto',
+    ],
+    [`${good}upgrade: { agents: { canaries: none } }\n`, 'upgrade.agents.canaries', 'must be a number'],
   ])('say what is wrong in the words of the file (%#)', (text, path, says) => {
     expect(findingsOf(text)).toMatchObject([{ path, says }])
   })
