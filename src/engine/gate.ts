@@ -78,10 +78,9 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
   poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
-  const tracked = poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic(), countdown.isOver())
-  const course = answer.mayFlap && tracked
+  const course = poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic(), countdown.isOver())
   const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
-  const isOnlyWarning = (answer.onlyWarns || course === 'flapping') && countdown.isOver()
+  const isOnlyWarning = (answer.onlyWarns || (answer.mayFlap && course === 'flapping')) && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
   const isFine = verdict.well || isAccepted(gate, verdict, driver.state)
   if (isFine && poll.hasPassed && !(verdict.well && verdict.differences)) return undefined
@@ -99,7 +98,8 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const observed = JSON.stringify([verdict.saw, verdict.differences])
   if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = observed
-  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && course !== 'new')
+  const isNew = course === 'new' && !answer.unknown && (answer.differences?.length ?? 0) > 0
+  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && !isNew)
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined

@@ -354,7 +354,7 @@ const verdictFieldsSchema = z.object({
   differences: z.array(z.string()).exactOptional(),
   /** Set if the names hold only at this gate. Otherwise every gate of the run knows them. */
   isLocal: z.literal(true).exactOptional(),
-  /** Set if each difference has the gate's time limit to itself, since some keep coming and going. */
+  /** Set if differences that keep coming and going are only a warning. */
   mayFlap: z.literal(true).exactOptional(),
   /** Set if the gate only waits: when its time is up, it passes with a warning. */
   onlyWarns: z.literal(true).exactOptional(),

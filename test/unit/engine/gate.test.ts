@@ -287,6 +287,20 @@ test.each<[string, (poll: number) => string[], string, number]>([
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
 })
 
+test.each<[string, (poll: number) => string[], string, number]>([
+  ['the second goes in its own time', poll => (poll < 5 ? ['a'] : poll < 9 ? ['b'] : []), 'finished', 90],
+  ['the second lasts', poll => [poll < 5 ? 'a' : 'b'], 'paused', 110],
+  ['there is always a next one', poll => [`task ${Math.floor(poll / 4)}`], 'paused', 80],
+])('differences that must go, and follow each other: %s', async (_, name, run, seconds) => {
+  const answers = Array.from({ length: 100 }, (_, poll) => name(poll)).map(differences =>
+    differences.length > 0
+      ? { well: false, saw: 'lacks', wanted: '', differences }
+      : { well: true, saw: '', wanted: '' },
+  )
+
+  expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
+})
+
 test('a master that failed untouched gets its turn while another one has had its hook, although a third ranks first', async () => {
   const [cluster, disk] = [new FakeCluster(['m1', 'm2', 'm3']), [] as Disk]
   const lanes = ['m1', 'm2', 'm3'].map(node => ({
