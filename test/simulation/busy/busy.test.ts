@@ -22,3 +22,6 @@ test('harm stops a rollout and churn does not, in 23 seeds with every kind of bo
 })
 
 test('a canary counts as one if its script has ended while dcosctl was away', () => expectNoFailure(148, 148))
+
+test('a reinstallation does not finish while an app that it has moved lacks an instance', () =>
+  expectNoFailure(4589, 4589))

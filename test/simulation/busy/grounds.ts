@@ -80,7 +80,9 @@ export class Grounds {
     const peak = Math.max(this.#peaks.get(key) ?? 0, Math.min(wanted, counted.length))
     this.#peaks.set(key, peak)
     const serving = tasks.filter(task => task.serves && this.#world.isRegistered(task.agent) && task.agent.isUp)
-    const isExcused = hasVolume && !this.#turns.drains && tasks[0]?.agent.isDrained
+    const home = tasks[0]?.agent
+    const hasDied = [...this.#world.ailments].some(({ machine }) => machine === home && !this.#world.isRegistered(home))
+    const isExcused = hasVolume && !this.#turns.drains && home?.isDrained && !hasDied
     return !isExcused && serving.length < Math.min(peak, wanted)
   }
 

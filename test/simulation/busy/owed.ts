@@ -106,7 +106,8 @@ export class Owed {
       const seen = this.#seen.get(instance)
       if (!seen || serves(instance)) return []
       const served = instance.tasks.slice(instance.tasks.indexOf(seen)).filter(task => task.servingSince !== undefined)
-      if (served.some(task => this.#hasDoneItsJob(service, task))) return []
+      // A successor that exits with 0 before it is ready looks like any short job.
+      if (instance.tasks.slice(instance.tasks.indexOf(seen)).some(task => this.#hasDoneItsJob(service, task))) return []
       const agents = [...(this.#blamed.get(instance) ?? []), ...[...replaced, ...served].map(({ agent }) => agent)]
       return { service, instance, since: served.at(-1)?.endedAt ?? 0, agents }
     })
@@ -116,7 +117,7 @@ export class Owed {
     return lacks.filter(lack => !spares.some(spare => service.traits.holds !== 'volume' || isBeside(spare, lack)))
   }
 
-  #hasDoneItsJob({ traits }: Service, { state, agent, servingSince = 0, endedAt = 0 }: Task): boolean {
+  #hasDoneItsJob({ traits }: Service, { state, agent, endedAt = 0, servingSince = endedAt }: Task): boolean {
     if (state !== 'TASK_FINISHED' || traits.holds !== 'reservation' || traits.policy === 'must-return') return false
     const turn = this.#turns.began.get(agent) ?? Number.POSITIVE_INFINITY
     return !(servingSince < turn - 2 * graceSeconds.agent && turn < endedAt)
