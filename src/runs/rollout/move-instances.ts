@@ -51,15 +51,19 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
     await deactivateAgentHandler.perform({ do: 'deactivate-agent', node, id }, ctx, step)
     const run = step.getRunInfo?.() ?? noRun
     const move: Move = { ctx, run, node, log: step.log, waits: new Map(), movedCounts: new Map(), givenUp: new Set() }
+    // As long as a gate may wait.
+    const endsAt = performance.now() + 2 * within * 1000
     for (let answeredAt = performance.now(); ; ) {
       // An election hides the tasks for a while.
-      const isAnswered = await advance(move).then(
-        () => true,
-        (error: unknown) =>
-          performance.now() - answeredAt < within * 1000 ? void step.log(errorMessage(error)) : Promise.reject(error),
+      const view = await advance(move).catch((error: unknown) =>
+        performance.now() - answeredAt < within * 1000 ? void step.log(errorMessage(error)) : Promise.reject(error),
       )
-      if (isAnswered && move.waits.size === 0) return describeMove(move)
-      if (isAnswered) {
+      // The next gate would wait for such a lack too, but can't move what a scaling makes too many meanwhile.
+      const awaitsOthers =
+        performance.now() < endsAt &&
+        view?.missing.some(task => task.node !== node && !view.isExcused(task.node) && task.isApp)
+      if (view && move.waits.size === 0 && !awaitsOthers) return describeMove(move)
+      if (view) {
         answeredAt = performance.now()
         await endOverdueWaits(move, action)
       }
@@ -69,7 +73,7 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
 }
 
 /** Counts again, and kills the next instances of each app that is whole. */
-async function advance(move: Move): Promise<void> {
+async function advance(move: Move): Promise<LedgerView> {
   const { ctx, run, node, waits } = move
   const view = await readLedger(ctx, run, { concerns: () => true })
   const crowded = judgeTurn(view, run, node).filter(
@@ -96,6 +100,7 @@ async function advance(move: Move): Promise<void> {
     }
     waits.set(id, { since: performance.now(), killed, servingCount: killed.length > 0 ? servingCount : 0 })
   }
+  return view
 }
 
 /** Always the same ones, since a task may still serve for a while after a kill whose answer was lost. */

@@ -25,3 +25,5 @@ test('a canary counts as one if its script has ended while dcosctl was away', ()
 
 test('a reinstallation does not finish while an app that it has moved lacks an instance', () =>
   expectNoFailure(4589, 4589))
+
+test('an app that is scaled down between its move and the drain is moved again', () => expectNoFailure(227, 227))
