@@ -51,7 +51,7 @@ describe('node maintain', {
 
   test('an app with one instance needs an acceptance', async () => {
     expect(await type(0, ['node', 'maintain', '--agents', '--reboot', 'always', '--plan'])).toMatch(
-      /Lost This needs --accept app-outage.*loses its last healthy instance.*One zone at a time: z0 \(2 agents\)/,
+      /Lost .*This app has one instance, which is DOWN.*\/shop\/queue.*One zone at a time: z0 \(2 agents\)/,
     )
     expect(await type(10, maintain('--agents', '--reboot', 'always'))).toContain('--accept app-outage')
   })

@@ -209,14 +209,21 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
     await on('a1', 'mount --bind /opt/mesosphere /opt/mesosphere')
     for (const verb of ['drain', 'activate']) await type(`node ${verb} a2 --confirm lab`)
 
-    expect(await type('node reinstall a1 --plan')).toContain('/shop/web: 3 of 3 instances')
+    expect(await type('node reinstall a1 --plan')).toMatch(/move first.*\/shop\/web \(3 of 3\)/)
     await type('node reinstall a1 --confirm lab', 21)
     expect(await on('a1', 'cat /etc/resolv.conf')).toBe('search lab\nnameserver 10.77.0.2')
     await untilLost('a1')
     await type('run resume')
 
     const steps = all(await operator.journalOf(), 'step-finished').map(({ part }) => part)
-    expect(steps).toEqual(['drain/drain', 'install/deactivate', 'install/node', 'after/activate'])
+    expect(steps).toEqual([
+      'drain/move',
+      'drain/drain',
+      'drain/reopen',
+      'install/deactivate',
+      'install/node',
+      'after/activate',
+    ])
     expect(await on('a1', agentIdScript)).toBe(id)
     expect(await on('a1', 'ls /opt/mesosphere.old | wc -l')).toBe('2')
     await untilWell(operator)
