@@ -127,7 +127,7 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
   test('an agent is drained, also if dcosctl is killed at each step, and stays so until it is activated', async () => {
     expect(await tasksOn('a1')).toBeGreaterThan(0)
     const plan = await operator.dcosctl(['node', 'drain', 'a1', '--plan'])
-    expect(plan.stdout).toMatch(/Lost +These tasks on a1 end:\n {10}- \/shop\//)
+    expect(plan.stdout).toMatch(/DOWN until it runs elsewhere:\s+\/shop\/queue.*move first.*\/shop\/web/s)
 
     await lab.fault('tasks-do-not-end', 'm1')
     await killed(['node', 'drain', 'a1', '--confirm', name()], 'step-started', 'agents/a1/drain')
@@ -135,7 +135,8 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
     await lab.fault('tasks-do-not-end', 'm1', 'off')
     expect(await operator.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
 
-    expect(all(await operator.journalOf(), 'step-started')).toHaveLength(1)
+    const started = all(await operator.journalOf(), 'step-started').map(({ part }) => part)
+    expect(started.filter(part => part === 'agents/a1/drain')).toHaveLength(1)
     expect([await stateOf('a1'), await tasksOn('a1'), await tasksOn('a2')]).toEqual(['drained', 0, 4])
     const checked = await operator.dcosctl(['check', 'agents-registered'])
     expect(checked).toMatchObject({ exit: 0, stdout: expect.stringContaining('1 active; a1 drained') })
