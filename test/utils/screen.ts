@@ -22,3 +22,11 @@ export const withoutBeginningsAndWaits = (text: string): string =>
 
 /** The nodes of which a progress line says that they begin, in order. */
 export const listBegunNodes = (text: string): readonly string[] => text.match(/(?<=^\d\d:\d\d:\d\d > )[^:]+/gm) ?? []
+
+/** With `--confirm`, a block says what is lost and what stops, and the screen of the run follows it. */
+export function expectShortRun(text: string, maxLines: { summary: number; run: number }): void {
+  const [summary = '', ...run] = withoutBeginningsAndWaits(text).split('\n\n')
+  expect(summary).toMatch(/^(Lost|Stops) /m)
+  expectShortScreen(summary, maxLines.summary)
+  expectShortScreen(run.join('\n\n'), maxLines.run)
+}

@@ -7,7 +7,7 @@ import { startCounter } from '../../lab/counter/counter.ts'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
-import { expectShortScreen, listBegunNodes, withoutBeginningsAndWaits } from '../../utils/screen.ts'
+import { expectShortRun, listBegunNodes } from '../../utils/screen.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import {
   confirm,
@@ -62,7 +62,7 @@ test(
 
     const screen = await succeedsAfterTrials(operator, ...upgradeTo('3.9.5'))
 
-    expectShortScreen(withoutBeginningsAndWaits(screen), 15)
+    expectShortRun(screen, { summary: 2, run: 15 })
     expect(listBegunNodes(screen).toSorted()).toEqual(['zk1', 'zk2', 'zk3'])
     expect(await dependents()).toBe(before)
     expect(await onZk2('systemctl is-active exporter')).toContain('active')

@@ -7,7 +7,7 @@ import { databasesMissing } from '../../lab/cockroach-program.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
-import { expectShortScreen, withoutBeginningsAndWaits } from '../../utils/screen.ts'
+import { expectShortRun, expectShortScreen } from '../../utils/screen.ts'
 import { operatorOf } from '../helpers/operator.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 
@@ -54,7 +54,7 @@ describe(`with ${bestMesos()} Mesos, a lost cluster`, unless(missing), () => {
     expect(await on('m1', 'ls /var/lib /opt /etc')).not.toMatch(/dcos|mesosphere/)
     const { exit, stdout, stderr } = await site.operator.dcosctl(whole.split(' '), { timeout: 500 })
     expect(exit, stderr).toBe(0)
-    expectShortScreen(withoutBeginningsAndWaits(stderr) + stdout, 25)
+    expectShortRun(stderr + stdout, { summary: 13, run: 25 })
 
     expect(await site.readTasks()).toEqual(tasks)
     expect(await site.readDatabases()).toEqual(databases)

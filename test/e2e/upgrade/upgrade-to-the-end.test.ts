@@ -9,7 +9,7 @@ import type { Ended } from '../../lab/command.ts'
 import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
-import { expectShortScreen, listBegunNodes, withoutBeginningsAndWaits } from '../../utils/screen.ts'
+import { expectShortRun, listBegunNodes } from '../../utils/screen.ts'
 import {
   agentsOf,
   appsOf,
@@ -80,7 +80,7 @@ describe('an upgrade from 2.1.1 to 2.2.1', unless(why), () => {
     expect(planned).toMatchObject({ exit: 0, stderr: expect.stringContaining('plan.json') })
     expect(planned.stdout).toContain('Upgrade lab from DC/OS 2.1.1 to 2.2.1')
     expect(ended, ended.stderr).toMatchObject({ exit: 0, stdout: expect.stringContaining('finished') })
-    expectShortScreen(withoutBeginningsAndWaits(ended.stderr) + ended.stdout, 24) // 25 with a third agent
+    expectShortRun(ended.stderr + ended.stdout, { summary: 10, run: 24 }) // 25 with a third agent
     expect(listBegunNodes(ended.stderr).toSorted()).toEqual(nodes.toSorted())
   })
 
