@@ -25,6 +25,10 @@ interface GatePoll {
   lastObserved?: string | undefined
   hasPassed?: boolean
   trackFlaps?: ReturnType<typeof createFlapTracker>
+  /** Those of the last poll that had any to tell. */
+  differences?: readonly string[]
+  /** The monotonic time (ms) at which a gate that had answers has lost them. */
+  unknownSince?: number | undefined
 }
 
 /**
@@ -78,7 +82,10 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
   poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
-  const course = poll.trackFlaps(answer.differences ?? [], driver.ports.clock.monotonic(), countdown.isOver())
+  const answeredAtMs = driver.ports.clock.monotonic()
+  poll.unknownSince = answer.unknown ? (poll.unknownSince ?? (poll.differences ? answeredAtMs : -Infinity)) : undefined
+  poll.differences = answer.differences ?? (answer.unknown ? (poll.differences ?? []) : [])
+  const course = poll.trackFlaps(poll.differences, answeredAtMs, countdown.isOver())
   const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
   const isOnlyWarning = (answer.onlyWarns || (answer.mayFlap && course === 'flapping')) && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
@@ -98,7 +105,11 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const observed = JSON.stringify([verdict.saw, verdict.differences])
   if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = observed
-  const isNew = course === 'new' && !answer.unknown && (answer.differences?.length ?? 0) > 0
+  // An election at the last poll is no reason to pause.
+  const isNew =
+    poll.unknownSince === undefined
+      ? course === 'new' && poll.differences.length > 0
+      : answeredAtMs - poll.unknownSince < gate.patience.within * 1000
   const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && !isNew)
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)

@@ -389,3 +389,15 @@ test('on resume, gates in front of what is finished are not asked, those after i
 
   expect(second.told.flatMap(event => (event.event === 'gate-passed' ? [event.part] : []))).toEqual(['after'])
 })
+
+const lacks = { well: false, saw: 'lacks', wanted: '', differences: ['a'], mayFlap: true } as const
+const election = new Error('no leader')
+
+test.each([
+  ['an election at the last poll is waited out', [...Array(6).fill(lacks), election, true], 'finished', 70],
+  ['a lack that outlasts the election has not flapped', [...Array(6).fill(lacks), election, lacks], 'paused', 70],
+  ['a silence that lasts gets the time limit once', [lacks, lacks, election], 'paused', 80],
+  ['a silence from the start gets no more', [election], 'paused', 60],
+])('a gate that loses its answers: %s', async (_, answers, run, seconds) => {
+  expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
+})
