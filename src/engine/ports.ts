@@ -190,7 +190,7 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   readonly lock: LockHandle
   readonly interruption: InterruptSignals
   /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
-  stepEnded(): void
+  stepEnded(action: ActionData): void
   /** Passes an event to the renderers, which can't influence the run. */
   emit(runEvent: TimestampedRunEvent): void
   /** Called before a gate is asked or a step is probed. That may take long, and has no event until it is over. */

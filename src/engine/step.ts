@@ -110,7 +110,7 @@ export async function performAction(
   stepContext: StepContext,
 ): Promise<StepResult> {
   const pendingAction = getHandler(driver, action).perform(action, driver.ports.ctx, stepContext)
-  const result = await pendingAction.finally(() => driver.ports.stepEnded())
+  const result = await pendingAction.finally(() => driver.ports.stepEnded(action))
   return typeof result === 'string' ? { evidence: result } : result
 }
 

@@ -166,7 +166,7 @@ function createEnginePorts(
     clock: systemClock,
     lock: lockHandle,
     interruption: interruptSignals,
-    stepEnded: () => invalidateRequestCache(ctx),
+    stepEnded: action => invalidateRequestCache(ctx, 'node' in action ? String(action.node) : undefined),
     emit: runEvent => renderer.emit(runEvent),
     lookingAt: partId => renderer.lookingAt?.(partId),
     rendererFailed: error => process.emitWarning(`The display failed; the run continues: ${errorMessage(error)}`),

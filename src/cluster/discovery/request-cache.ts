@@ -12,11 +12,25 @@ interface CachedRequest<T> {
   answeredAt?: number
 }
 
-const getCachePolicy = oncePerContext(() => ({ invalidatedAt: Number.NEGATIVE_INFINITY, reusesLonger: false }))
+const getCachePolicy = oncePerContext(() => ({
+  invalidatedAt: Number.NEGATIVE_INFINITY,
+  /** The key is undefined for a change that is not about one node. */
+  changedAt: new Map<NodeName | undefined, number>(),
+  reusesLonger: false,
+}))
 
-/** Discards the answers to all earlier requests. Called after a step has changed the cluster. */
-export function invalidateRequestCache(ctx: ContextWithCache): void {
-  getCachePolicy(ctx).invalidatedAt = performance.now()
+/** Discards the answers to all earlier requests. Called after a step has changed the cluster, or that node. */
+export function invalidateRequestCache(ctx: ContextWithCache, node?: NodeName): void {
+  const policy = getCachePolicy(ctx)
+  policy.invalidatedAt = performance.now()
+  policy.changedAt.set(node, policy.invalidatedAt)
+}
+
+/** Whether no step has ended since then, by `performance.now()`. With a node, the steps of other nodes don't count. */
+export function isAfterLastStep(ctx: ContextWithCache, askedAt: number, node?: NodeName): boolean {
+  const { invalidatedAt, changedAt } = getCachePolicy(ctx)
+  const times = node === undefined ? [invalidatedAt] : [changedAt.get(node), changedAt.get(undefined)]
+  return times.every((time = Number.NEGATIVE_INFINITY) => askedAt > time)
 }
 
 /**

@@ -83,9 +83,10 @@ async function chooseAgentInOrder(
   ]
   const down = new Set(allAgentNames.filter(name => !liveAgentNames.has(name) && !underWay.includes(name)))
   const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
+  const drained = new Set(allAgents.flatMap(({ name, standing }) => (standing === 'drained' ? name : [])))
   const { nextNode, obstacle } = await pickAgent(
     rolling,
-    { candidates, underWay, nodesInMaintenance, down, busy, run },
+    { candidates, underWay, nodesInMaintenance, down, busy, drained, run },
     ctx,
   )
   if (!nextNode) return { wait: 'no node is waiting' }
@@ -119,24 +120,29 @@ interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
   readonly nodesInMaintenance: readonly NodeName[]
   readonly down: ReadonlySet<NodeName>
   readonly busy: ReadonlySet<NodeName>
+  readonly drained: ReadonlySet<NodeName>
   readonly run: GateRunInfo
 }
 
 /** Returns the best candidate, and why its zone or its tasks make it wait, if they do. */
 async function pickAgent(
   rollingPart: RollingPart<Action, Check>,
-  { candidates, underWay, nodesInMaintenance, down, busy: possiblyDown, run }: AgentOverview,
+  { candidates, underWay, nodesInMaintenance, down, busy: possiblyDown, drained, run }: AgentOverview,
   ctx: ClusterContext,
 ): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
   const takenDownNodes = [...underWay, ...nodesInMaintenance]
   const candidateInMaintenance = candidates.find(candidate => nodesInMaintenance.includes(candidate))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
   const nodeToResume = underWay.length === 0 ? candidateInMaintenance : undefined
-  const busyNodes = nodeToResume ? [] : takenDownNodes
-  const findTaskConflict = await createConflictFinder(ctx, run, rollingPart.lanes, busyNodes)
+  // A drained agent has no task left to lose.
+  const busyNodes = nodeToResume || candidates.every(node => drained.has(node)) ? [] : takenDownNodes
   const zoneByNode = mapNodesToZones(rollingPart)
   const currentZone = zoneByNode.get(underWay[0] ?? candidateInMaintenance ?? candidates[0] ?? '')
   const sameZoneCandidates = candidates.filter(candidate => zoneByNode.get(candidate) === currentZone)
+  const findTaskConflict = await createConflictFinder(ctx, run, rollingPart.lanes, {
+    busyNodes,
+    candidates: [...sameZoneCandidates, ...candidates.filter(node => down.has(node))],
+  })
   // Prefer a node that is down already: upgrading it takes no other agent away.
   const nextNode =
     candidates.find(candidate => down.has(candidate)) ??

@@ -9,8 +9,10 @@ import type { Check } from '../../plan/checks.ts'
 import { createTurnJudge, getServiceName, listExcess } from '../../plan/facts/may-go-down.ts'
 import type { Service } from '../../plan/facts/services.ts'
 import { type Lane, listLaneSteps, type NodeName } from '../../plan/types.ts'
-import { readLedger } from './ledger.ts'
+import { freshAnswerMs, type LedgerView, readLedger } from './ledger.ts'
 import { hasLastStepFinished } from './progress.ts'
+
+type TurnJudge = ReturnType<typeof createTurnJudge>
 
 /** A restart that may end some tasks is taken to end all. */
 const endsTasks = ({ parts }: Lane<Action, Check>): boolean =>
@@ -31,32 +33,44 @@ export async function createConflictFinder(
   ctx: ClusterContext,
   run: GateRunInfo,
   lanes: readonly Lane<Action, Check>[],
-  busyNodes: readonly NodeName[],
+  { busyNodes, candidates }: { readonly busyNodes: readonly NodeName[]; readonly candidates: readonly NodeName[] },
 ): Promise<(node: NodeName) => string | undefined> {
   if (busyNodes.length === 0) return () => undefined
   const ending = new Set(lanes.filter(endsTasks).map(({ node }) => node))
-  const view = await readLedger(ctx, run, { concerns: () => true, maxAgeMs: ending.size > 0 ? 0 : maxSharedAgeMs })
-  const judge = createTurnJudge({ ...view, services: view.snapshot.services })
   const busy = busyNodes.map(node => [node, ending.has(node) && !hasLastStepFinished(run, node)] as const)
+  const createJudge = (view: LedgerView) => createTurnJudge({ ...view, services: view.snapshot.services })
+  const findSharedService = (judge: TurnJudge, node: NodeName): string | undefined => {
+    const others = new Map(busy.filter(([other]) => other !== node))
+    for (const { service, sharedWith, awaited } of judge({ nodes: [node], ends: () => ending.has(node), others })) {
+      if (sharedWith) return `${getServiceName(service)} also runs on ${sharedWith}`
+      if (awaited.some(task => others.has(task.node))) return `${getServiceName(service)} has to recover first`
+    }
+    return undefined
+  }
+  const mustAllWait = (judge: TurnJudge): boolean => candidates.every(node => findSharedService(judge, node))
+  const judge = createJudge(
+    await readLedger(ctx, run, {
+      concerns: () => true,
+      waitsFor: view => mustAllWait(createJudge(view)),
+      ...(ending.size > 0 ? { maxAgeMs: freshAnswerMs } : { maxAgeMs: maxSharedAgeMs, ignoresSteps: true }),
+    }),
+  )
   const going = busy.flatMap(([node, isEnding]) => (isEnding ? node : []))
   const listMoves = (node: NodeName) =>
     judge({ nodes: [node], ends: () => true }).flatMap(impact => {
       const instances = listExcess(impact)
       return instances.length > 0 ? { service: impact.service, instances } : []
     })
-  const findShortages = lanes.slice(0, 1).some(movesInstances) ? await fetchRoom(ctx) : undefined
+  const needsRoom = lanes.slice(0, 1).some(movesInstances) && !mustAllWait(judge)
+  const findShortages = needsRoom ? await fetchRoom(ctx) : undefined
   const findCrampedApp = (node: NodeName): Service | undefined => {
     const nodes = [...new Set([node, ...going])]
     const shortages = findShortages?.(nodes.flatMap(listMoves), nodes)
     return nodes.length > 1 ? shortages?.keys().next().value : undefined
   }
   return node => {
-    const others = new Map(busy.filter(([other]) => other !== node))
-    for (const { service, sharedWith, awaited } of judge({ nodes: [node], ends: () => ending.has(node), others })) {
-      if (sharedWith) return `${getServiceName(service)} also runs on ${sharedWith}`
-      if (awaited.some(task => others.has(task.node))) return `${getServiceName(service)} has to recover first`
-    }
-    const cramped = findCrampedApp(node)
-    return cramped && `${getServiceName(cramped)} needs room to move`
+    const sharing = findSharedService(judge, node)
+    const cramped = sharing === undefined ? findCrampedApp(node) : undefined
+    return cramped ? `${getServiceName(cramped)} needs room to move` : sharing
   }
 }

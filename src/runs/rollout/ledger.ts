@@ -6,6 +6,7 @@ import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getLedgerSettings } from '../../cluster/discovery/ledger-settings.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { isAfterLastStep } from '../../cluster/discovery/request-cache.ts'
 import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/task-snapshot.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -36,8 +37,14 @@ export interface LedgerView extends Followed {
 interface Question {
   /** Picks the missing tasks that the gate waits for. */
   concerns(task: MissingTask, view: LedgerView): boolean
-  /** The age up to which an answer that lanes share will do, if nothing is missing in it. */
+  /** The node whose steps it judges. Without one, it judges all steps. */
+  readonly node?: NodeName | undefined
+  /** The age up to which an answer that lanes share will do, if nothing is missing in it. With 0, none will. */
   readonly maxAgeMs?: number
+  /** No step can have changed what it asks about. */
+  readonly ignoresSteps?: boolean
+  /** Whether this answer makes the caller wait. An old one then costs only time. */
+  waitsFor?(view: LedgerView): boolean
   readonly ends?: LedgerRules['ends']
 }
 
@@ -48,11 +55,17 @@ interface Tracker {
 
 export const waitSuggestion = suggest`wait for the missing tasks, or repair them; or go on without them:  ${gateOverrideCommandTemplate}`
 
+/** An answer that is younger than this is as good as a new one, which would take about as long. */
+export const freshAnswerMs = 1000
+
+/** The longer the list of tasks, the less often it is fetched for those who only wait. */
+const getWaitingAgeMs = ({ tasks }: ClusterSnapshot): number => Math.min(tasks.length * 100, 30_000)
+
 const getTrackers = oncePerContext(() => new Map<object, Tracker>())
 
 /** Returns the ledger, with only those `missing` tasks that concern the question. */
 export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question: Question): Promise<LedgerView> {
-  const { concerns, maxAgeMs = 0, ends } = question
+  const { concerns, maxAgeMs = 0, waitsFor, ends } = question
   const tracker = getOrCreate(getTrackers(ctx), run.memory ?? noRun, (): Tracker => ({}))
   const progress = getRolloutProgress(run)
   const { agents } = await fetchAgents(ctx)
@@ -70,15 +83,24 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   }
 
   const shared = maxAgeMs > 0 ? await tracker.latest?.catch(() => undefined) : undefined
+  const willDo = (view: LedgerView): boolean => {
+    const ageMs = performance.now() - view.answeredAt
+    if (view.missing.length === 0 && question.ignoresSteps) return ageMs < maxAgeMs
+    if (!isAfterLastStep(ctx, view.askedAt, question.node)) return false
+    if (waitsFor?.(view) && ageMs < getWaitingAgeMs(view.snapshot)) return true
+    return ageMs < (view.missing.length > 0 ? freshAnswerMs : maxAgeMs)
+  }
   const sharedView = shared && toView(shared)
-  const ageLimitMs = sharedView?.missing.length ? Math.min(maxAgeMs, 1000) : maxAgeMs
-  if (sharedView && performance.now() - sharedView.answeredAt < ageLimitMs) return sharedView
+  const reused = sharedView && willDo(sharedView) ? sharedView : undefined
+  if (reused && !ends) return reused
 
-  const askedAt = performance.now()
-  tracker.latest = fetchTaskSnapshot(ctx, run.memory?.tasks).then(snapshot => {
+  const askedAt = reused?.askedAt ?? performance.now()
+  const pendingSnapshot = reused ? Promise.resolve(reused.snapshot) : fetchTaskSnapshot(ctx, run.memory?.tasks)
+  tracker.latest = pendingSnapshot.then(snapshot => {
+    const answeredAt = reused?.answeredAt ?? performance.now()
     // Each snapshot is followed from the ledger that the one before has left, and never after a newer one.
     tracker.saved = Promise.resolve(tracker.saved?.catch(() => undefined)).then(async last => {
-      const newest = last && last.askedAt > askedAt ? last : { snapshot, askedAt, answeredAt: performance.now() }
+      const newest = last && last.askedAt > askedAt ? last : { snapshot, askedAt, answeredAt }
       const memory = run.memory ?? copyMemory()
       const now = getRolloutProgress(run)
       const before = memory.versions.size > 0 ? memory : beginLedger(memory, run, now, newest.snapshot)

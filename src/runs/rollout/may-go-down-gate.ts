@@ -21,7 +21,7 @@ import type { Service } from '../../plan/facts/services.ts'
 import { isPinned, type MissingTask, type SeenTask, steadySeconds } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
-import { type LedgerView, readLedger } from './ledger.ts'
+import { freshAnswerMs, type LedgerView, readLedger } from './ledger.ts'
 import { getRolloutProgress, hasDrainBegun, noRun } from './progress.ts'
 import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 import { judgeMissingTasks } from './task-gates.ts'
@@ -46,9 +46,11 @@ export const mayGoDownCheck: GateCheck<'may-go-down'> = async (check, ctx, signa
   const hasAwaitedJob = run.memory?.tasks.values().some(task => task.node === node && task.endsAfter !== undefined)
   const endsNothing = !check.endsAll && !survival?.mayEnd.size && !hasAwaitedJob
   const view = await readLedger(ctx, run, {
-    concerns: (task, { isExcused }) =>
-      !endsNothing || (task.isApp === true && !(isPinned(task) && (task.node === node || isExcused(task.node)))),
-    ...(endsNothing ? { maxAgeMs: maxSharedAgeMs } : { ends: isEnding }),
+    concerns(task, { isExcused, snapshot }) {
+      const isAway = isPinned(task) || snapshot.cutOff.has(task.name)
+      return !endsNothing || (task.isApp === true && !(isAway && (task.node === node || isExcused(task.node))))
+    },
+    ...(endsNothing ? { maxAgeMs: maxSharedAgeMs, node } : { maxAgeMs: freshAnswerMs, ends: isEnding }),
   })
   const willEnd = (taskId: string): boolean => check.endsAll ?? survival?.willEnd.has(taskId) ?? false
   const impacts = endsNothing ? [] : judgeTurn(view, run, node, willEnd)

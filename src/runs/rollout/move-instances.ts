@@ -18,7 +18,7 @@ import type { Service } from '../../plan/facts/services.ts'
 import { getServiceKey } from '../../plan/facts/task-ledger.ts'
 import { getAppOutageRisk } from '../../plan/risks.ts'
 import { isAccepted, type NodeName } from '../../plan/types.ts'
-import { type LedgerView, readLedger } from './ledger.ts'
+import { freshAnswerMs, type LedgerView, readLedger } from './ledger.ts'
 import { findImmovable, judgeTurn } from './may-go-down-gate.ts'
 import { noRun } from './progress.ts'
 
@@ -75,7 +75,10 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
 /** Counts again, and kills the next instances of each app that is whole. */
 async function advance(move: Move): Promise<LedgerView> {
   const { ctx, run, node, waits } = move
-  const view = await readLedger(ctx, run, { concerns: () => true })
+  const view = await readLedger(ctx, run, {
+    concerns: () => true,
+    maxAgeMs: move.movedCounts.size > 0 ? 0 : freshAnswerMs,
+  })
   const crowded = judgeTurn(view, run, node).filter(
     impact => listExcess(impact).length > 0 && !move.givenUp.has(impact.service.name),
   )

@@ -16,7 +16,11 @@ export async function recordSoak(
   run: GateRunInfo,
   canaries: readonly NodeName[],
 ): Promise<string> {
-  const { snapshot } = await readLedger(ctx, run, { concerns: () => false, maxAgeMs: maxSharedAgeMs })
+  const { snapshot } = await readLedger(ctx, run, {
+    concerns: () => false,
+    maxAgeMs: maxSharedAgeMs,
+    waitsFor: () => true,
+  })
   const soaked = canaries.map((canary): [NodeName, string[]] => {
     const serving = [...snapshot.services.values()].filter(({ instances }) =>
       instances.some(({ node, mayServe }) => node === canary && mayServe),

@@ -15,7 +15,7 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { pausesRollout } from './deleted-apps.ts'
-import { describeMissingTasks, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
+import { describeMissingTasks, freshAnswerMs, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
 import { noRun } from './progress.ts'
 import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 
@@ -36,15 +36,26 @@ export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>
   }
 }
 
+interface TaskQuestion {
+  readonly node: NodeName | undefined
+  readonly isMastersTurn: boolean
+  readonly maxAgeMs: number
+  readonly isSoaking: boolean
+}
+
 /** No node stops while a task that must return is missing, or after apps were lost. */
 export async function checkTasksAndApps(
   ctx: ClusterContext,
   run: GateRunInfo,
-  { node, isMastersTurn, maxAgeMs }: { node: NodeName | undefined; isMastersTurn: boolean; maxAgeMs: number },
+  { node, isMastersTurn, maxAgeMs, isSoaking }: TaskQuestion,
 ): Promise<readonly CheckVerdict[]> {
+  // The soak only waits, and the next agent's gates ask again.
+  const isSoak = isSoaking && node === undefined
   const view = await readLedger(ctx, run, {
     concerns: (task, { isExcused }) => task.mustReturn && task.node !== node && !isExcused(task.node),
-    maxAgeMs,
+    node,
+    maxAgeMs: isSoak ? freshAnswerMs : maxAgeMs,
+    waitsFor: ({ missing }) => isSoak || missing.length > 0,
   })
   const tasksVerdict = judgeMissingTasks(view, 'every task that must return runs')
   const lost = [...view.ledger.apps].filter(
@@ -99,17 +110,23 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   const { node, staysDrained, stranded: withoutRoom = [] } = check
   const wanted = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
+  const isStranded = (task: MissingTask, { drainedNodes }: LedgerView): boolean =>
+    drainedNodes.has(node) &&
+    task.node === node &&
+    (isPinned(task) || (task.isApp === true && withoutRoom.includes(task.service)))
+  const hasKeptAll = !isLastGuard && (await hasKeptAllTasks(ctx, run, node))
   const view = await readLedger(ctx, run, {
     // A task that was only counted may have run anywhere. A scheduler may take tasks on other agents with it.
     concerns: (task, { isExcused }) =>
       task.node === node || (!task.isApp && task.node === '') || (isLastGuard && !isExcused(task.node)),
-    maxAgeMs: !isLastGuard && (await hasKeptAllTasks(ctx, run, node)) ? maxSharedAgeMs : 0,
+    node,
+    maxAgeMs: hasKeptAll ? maxSharedAgeMs : freshAnswerMs,
+    ignoresSteps: hasKeptAll,
+    waitsFor: seen => seen.missing.some(task => !isStranded(task, seen)),
   })
   const isIdle = view.drainedNodes.has(node)
-  const isStranded = (task: MissingTask): boolean =>
-    isIdle && task.node === node && (isPinned(task) || (task.isApp === true && withoutRoom.includes(task.service)))
   const { stranded = [], awaited = [] } = Object.groupBy(view.missing, task =>
-    isStranded(task) ? 'stranded' : 'awaited',
+    isStranded(task, view) ? 'stranded' : 'awaited',
   )
   const restarted = [...view.ledger.tasks].flatMap(([name, task]) =>
     task.node === node && task.endsAfter !== undefined ? { ...task, name } : [],
