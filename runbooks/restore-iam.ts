@@ -14,7 +14,7 @@ interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters
   /** The master that saves and loads the database. */
   readonly node: NodeName
   readonly source: PinnedBackupObject
-  /** True if the current database can't be dumped, and the operator has accepted losing it. */
+  /** True if the current database can't be dumped. */
   readonly skipsDump?: boolean
 }
 

@@ -2,9 +2,8 @@
 
 import { resolve } from 'node:path'
 import { buildForgetAgentPlan } from '../../../runbooks/forget-agent.ts'
-import { type DcosctlError, refusedError, toAcceptFlag } from '../../base/errors.ts'
+import { type DcosctlError, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { whoami } from '../../cli/whoami.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { minMarkGoneMesosVersion } from '../../clients/mesos/operator-call.ts'
@@ -17,20 +16,16 @@ import {
   findUnreachableAgents,
   type UnreachableAgent,
 } from '../../cluster/discovery/unreachable-agents.ts'
-import type { ConsentFlags } from '../../plan/consent.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
-import { uncomparedLossNote, wayBackNote } from '../../plan/notes.ts'
-import { withExtent } from '../../plan/risks.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type KeyNote, wayBackNote } from '../../plan/notes.ts'
+import { riskNote } from '../../plan/risks.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { withVolumesOfAgent } from '../apps/lost-volumes.ts'
 
-export interface ForgetAgentFlags extends Pick<ConsentFlags, 'accept' | 'reason'> {
+export interface ForgetAgentFlags {
   readonly identity?: string | undefined
 }
-
-const mayReturn = 'agent-may-return'
 
 /**
  * Returns the plan for `agent forget`.
@@ -49,22 +44,21 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
       `${id} can't be removed: this cluster runs Mesos ${mesosVersion}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
-  const acceptances = verdict.kind === 'unclear' ? [requireAcceptance(agentToForget, verdict.why, flags)] : []
   const plan = buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    goneAction: { do: 'mark-agent-gone', id, host: agentHost, mayReturn: acceptances.length > 0 },
+    goneAction: { do: 'mark-agent-gone', id, host: agentHost, mayReturn: verdict.kind === 'unclear' },
     isAwaitedByMesos: agentToForget.awaitsReregistration,
     notes: [
-      `${agentToForget.description}.`,
-      verdict.kind === 'unclear'
-        ? uncomparedLossNote(
-            `Nobody can tell whether it still runs tasks: ${verdict.why}. If it comes back, Mesos kills them.`,
-          )
-        : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
+      ...(verdict.kind === 'unclear'
+        ? [mayReturnNote(agentToForget, verdict.why)]
+        : [
+            `${agentToForget.description}.`,
+            'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
+          ]),
       wayBackNote("You can't undo this."),
     ],
-    accepted: acceptances,
+    accepted: [],
     timing: getGateTimeouts(ctx.file).cluster,
   })
   return withVolumesOfAgent(ctx, plan, agentHost?.node ?? sanitizeName(id), [id])
@@ -107,21 +101,12 @@ function cannotForgetError(id: string, verdict: LostAgentVerdict, lost: readonly
   )
 }
 
-/**
- * Returns the record that the operator accepted that the agent may come back.
- * @throws DcosctlError REFUSED unless the operator passed `--accept agent-may-return` with a reason
- */
-function requireAcceptance(
-  agent: AgentToForget,
-  unclearReason: string,
-  { accept, reason }: ForgetAgentFlags,
-): AcceptedRisk {
-  if (accept?.includes(mayReturn) && reason)
-    return withExtent({ what: mayReturn, by: whoami().user, reason }, { extent: [agent.id] })
-  const unknownHostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
-  throw refusedError(
-    `${agent.description}. It may still run tasks: ${unclearReason}${unknownHostNote}. If it comes back after this, Mesos kills them.`,
-    ...(unknownHostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
-    suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
-  ).withMissingFlags(toAcceptFlag(mayReturn))
+function mayReturnNote({ id, host, description }: AgentToForget, unclearReason: string): KeyNote {
+  const hostText = 'unknown' in host ? ` (${host.unknown})` : ''
+  return riskNote({
+    name: 'agent-may-return',
+    extent: [id],
+    description: `${description}. It may still run tasks: ${unclearReason}${hostText}. If it comes back after this, Mesos kills them.`,
+    ways: hostText ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : [],
+  })
 }

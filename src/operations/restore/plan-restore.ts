@@ -6,7 +6,6 @@ import { isKnownRisk } from '../../base/risk-names.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
-import { requireAccepted } from '../../cli/require-accepted.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
@@ -16,7 +15,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { PlanFlags } from '../../plan/expected-plan.ts'
 import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
 import { addNotes, addNotesFirst, onlyInReport } from '../../plan/notes.ts'
-import { withExtent } from '../../plan/risks.ts'
+import { riskNote, withExtent } from '../../plan/risks.ts'
 import { type Acceptance, listActions, type RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { type RestoreRequest, toRestoreAttempt } from './alternatives.ts'
@@ -46,7 +45,7 @@ import { planMarathonRestore } from './plan-marathon.ts'
 import { planReplicatedLogRebuild, planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
 import { listRestoredParts } from './restored-parts.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
-import { acceptableRisks, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
+import { acceptableRisks, loadTrustedBackup } from './trusted-backup.ts'
 import { withBackupFirst } from './way-back.ts'
 import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
@@ -209,13 +208,12 @@ async function planFromOtherCluster(
   options: RestoreOptions,
 ): Promise<DcosPlan> {
   const backupCtx = await openBackupsOfOtherCluster(ctx, otherCluster, request.backup, options)
-  const acceptances = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], options.accepted)
   const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), backupCtx, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
     },
   )
-  return { ...plan, accepted: [...acceptances, ...plan.accepted] }
+  return addNotes(plan, [riskNote(describeOtherClusterRisk(otherCluster, ctx.file.cluster.name))])
 }
 
 /** @param backupOwnerContext the context of the cluster that the backup is of */
@@ -235,11 +233,10 @@ async function planFromBackup(
   })
   if (request.backup === 'latest' && request.at === null) refuseToGuessLatest(backup, listRestoredParts(scope), attempt)
   const warnings = await checkBackupRestorable(backupOwnerContext, attempt, backup)
-  const iamAcceptances = allAcceptances.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).plannerOverrides?.[scope.kind] ?? restorePlanners[scope.kind]
   const basePlan = await planner(ctx, backup, {
     ...restoreOptions,
-    accepted: [...accepted, ...iamAcceptances],
+    accepted,
     acceptedRisks: allAcceptances,
     forApplications: request,
   }).catch(async (error: unknown) => {

@@ -2,7 +2,7 @@
 
 import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
-import { errorMessage, refusedError, toAcceptFlag } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
@@ -11,7 +11,8 @@ import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
-import { isAccepted, type NodeName } from '../../../plan/types.ts'
+import { riskNote } from '../../../plan/risks.ts'
+import type { NodeName } from '../../../plan/types.ts'
 import { compareByName, describeNamedDifferences, formatNames, toNamedLoss } from '../compare-by-name.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
@@ -25,12 +26,6 @@ export const planIamRestore: RestorePlanner = async (ctx, manifest, restoreOptio
   const backupDumpSummary = await summarizeBackedUpIam(ctx, source)
   const { node, liveDump: liveSummary } = await findMasterWithDatabase(ctx)
   const skipsDump = 'reason' in liveSummary
-  if (skipsDump && !isAccepted(restoreOptions.accepted, unsavedIamAcceptFlagValue))
-    throw refusedError(
-      `The current IAM database can't be dumped, so it can't be saved before the restore: ${liveSummary.reason}.`,
-      suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
-      suggest`if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
-    ).withMissingFlags(toAcceptFlag(unsavedIamAcceptFlagValue))
   return buildRestoreIamPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -38,7 +33,7 @@ export const planIamRestore: RestorePlanner = async (ctx, manifest, restoreOptio
     source,
     skipsDump,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: restoreOptions.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
+    accepted: restoreOptions.accepted,
     notes: omitFalse<Note>(
       ...previewIamRestore(manifest.started, backupDumpSummary, liveSummary),
       formatRestoreVersionNote(dcosVersions),
@@ -79,7 +74,13 @@ function previewIamRestore(
   if ('reason' in liveSummary)
     return [
       summaryNote,
-      wayBackNote(`The current database can't be read (${liveSummary.reason}). It is replaced WITHOUT being saved.`),
+      riskNote({
+        name: unsavedIamAcceptFlagValue,
+        extent: 'unknown',
+        topic: 'way-back',
+        description: `The current IAM database can't be dumped, so it is replaced WITHOUT being saved: ${liveSummary.reason}.`,
+        ways: [suggest`unless the database is lost or damaged, see why:  ${buildNodeLogsCommand('iamDatabase')}`],
+      }),
     ]
   const otherChangedTables = listDifferentTables(backupDumpSummary, liveSummary).filter(table => table !== 'users')
   return omitFalse<Note>(

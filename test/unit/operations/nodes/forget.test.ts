@@ -12,7 +12,7 @@ import { systemClock } from '../../../../src/engine/system-clock.ts'
 import { getClusterStatus } from '../../../../src/health/status/dcos-status.ts'
 import { formatStatusPage } from '../../../../src/health/status/page.ts'
 import { markAgentGoneHandler } from '../../../../src/operations/nodes/mark-agent-gone.ts'
-import { planForgetAgent } from '../../../../src/operations/nodes/plan-forget.ts'
+import * as forget from '../../../../src/operations/nodes/plan-forget.ts'
 import { gate, stage } from '../../../../src/plan/builders.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { createAgeEncrypter } from '../../../../src/store/age.ts'
@@ -20,6 +20,7 @@ import { createBackupWriter, type EncryptStream } from '../../../../src/store/ba
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { everyPart } from '../../../security/every-part.ts'
+import { asCommand } from '../../../utils/as-command.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -30,6 +31,7 @@ import { backupAt } from '../../store/history.ts'
 import { circumstances } from '../../store/sample-backup.ts'
 import { contextOf } from '../restore/restore-backup.ts'
 
+const planForgetAgent = asCommand(forget.planForgetAgent)
 const [oldId, newId] = ['68f22737-S1', 'f151af1f-S0']
 const since = '2026-11-20T02:11:00.000Z'
 

@@ -16,6 +16,7 @@ import { reloadIamHandler, restoreIamHandler, saveIamHandler } from '../../../..
 import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { until } from '../../../../lab/deadline.ts'
+import { asCommand } from '../../../../utils/as-command.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { contextOf } from '../swap/swap-masters.ts'
 import { folderMasters, optionsFor } from './folder-masters.ts'
@@ -97,12 +98,12 @@ describe('the plan', () => {
     const { all, ctx, backup, stepOf, m1 } = await setUp()
     const flags = { only: 'iam', how: 'merge' } as const
     const accepting = { ...flags, accept: ['unsaved-iam'], reason: 'it was dropped' }
-    const needless = await planRestore(ctx, backup.backup, accepting)
+    const needless = await asCommand(planRestore)(ctx, backup.backup, accepting)
     expect([needless.accepted, restoreActionOf(needless).unsaved]).toEqual([[], undefined])
     for (const master of all) await master.sh(`rm ${database}`)
 
-    await expect(planRestore(ctx, backup.backup, flags)).rejects.toThrow("can't be saved before the restore")
-    const plan = await planRestore(ctx, backup.backup, accepting)
+    await expect(asCommand(planRestore)(ctx, backup.backup, flags)).rejects.toThrow('WITHOUT being saved')
+    const plan = await asCommand(planRestore)(ctx, backup.backup, accepting)
     await restoreIamHandler.perform(restoreActionOf(plan), ctx, stepOf('iam/restore'))
 
     expect(plan.accepted).toMatchObject([{ what: 'unsaved-iam' }])
