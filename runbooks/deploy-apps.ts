@@ -5,7 +5,7 @@ import type { AppDefinitionSource } from '../src/plan/actions/app.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import { isNamedBy, sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import { toLoss } from '../src/plan/losses.ts'
 import { alsoInReport, changeNote, lossNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
@@ -76,10 +76,16 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
   )
   const appsToRemove = sortByDependencies(comparedApps.filter(app => shouldRemove(app, mode))).toReversed()
   const appAndPodIdsToDeploy = { apps: getIds(appsToDeploy, 'app'), pods: getIds(appsToDeploy, 'pod') }
+  // In a restore, one app that does not start keeps neither the others nor the lock, unless later steps need it.
+  const isRestore = runbook === 'restore-marathon'
+  const dependencies = comparedApps.flatMap(({ dependsOn }) => dependsOn)
+  const endsWithApps = appsToRemove.length + removedGroups.length + after.length === 0
+  const mayStall = (app: ComparedApp): boolean =>
+    isRestore && endsWithApps && !dependencies.some(dependency => isNamedBy(dependency, app))
   const appsRunningGate = gate(
     'settled',
     'All deployed apps and pods are running',
-    { ask: 'apps-settled', ...appAndPodIdsToDeploy },
+    { ask: 'apps-settled', ...appAndPodIdsToDeploy, ...(isRestore && { onlyWarns: true }) },
     timeouts.agent,
   )
   const { within } = timeouts.agent
@@ -131,6 +137,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
                 was: status === 'missing' ? null : version,
                 within,
                 ...(status !== 'same' && rollBackOnTimeoutField),
+                ...(mayStall(app) && { mayStall: true }),
               },
             ),
           ]
@@ -156,7 +163,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'afterwards',
         'Check that everything runs',
-        hasWork ? [...idleGate([...appsToDeploy, ...appsToRemove]), appsRunningGate] : [],
+        hasWork ? [...idleGate(isRestore ? [] : [...appsToDeploy, ...appsToRemove]), appsRunningGate] : [],
       ),
     ),
   }

@@ -100,7 +100,11 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
       return json({ id: '/', apps: [...fake.apps.values()].map(told), pods, groups: [] })
     }
     if (path === '/v2/pods/::status') return json([...fake.pods.keys()].map(pod => ({ id: pod, status: 'STABLE' })))
-    if (path.startsWith('/v2/apps?')) return json({ apps: [...fake.apps.values()].map(withCounts) })
+    if (path.startsWith('/v2/apps?')) {
+      const listDeployments = (app: Fields) =>
+        fake.deployments.flatMap(({ id, of, left }) => (of === app.id && left > 0 ? { id } : []))
+      return json({ apps: [...fake.apps.values()].map(app => withCounts({ deployments: listDeployments(app), ...app })) })
+    }
     const old = remembered.get(decodeURIComponent(path.slice('/v2/apps'.length)))
     if (old) return json(told(old))
     const found = (which === 'pods' ? fake.pods : fake.apps).get(id)

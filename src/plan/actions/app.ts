@@ -59,6 +59,8 @@ export const appActionSchemas = [
     was: singleLineSchema.nullable(),
     /** Roll back if the deployment does not end in time. */
     rollBack: z.literal(true).exactOptional(),
+    /** No later step needs the app, so the run goes on if the deployment does not end in time. */
+    mayStall: z.literal(true).exactOptional(),
     /** Another app that takes the traffic until this one is ready. The previous step has stopped this one. */
     after: appIdSchema.exactOptional(),
   }),

@@ -9,6 +9,10 @@ export interface ItemWithDependencies {
   readonly dependsOn: readonly string[]
 }
 
+/** @param dependency an entry of `dependsOn` */
+export const isNamedBy = (dependency: string, { id }: ItemWithDependencies): boolean =>
+  id === dependency || id.startsWith(dependency.endsWith('/') ? dependency : `${dependency}/`)
+
 /**
  * Sorts items so that each follows its dependencies, and otherwise keeps their order. A cycle is broken where it is
  * first met, since Marathon applies its own order. `itemsAndLinks` may add items that only link dependencies.
@@ -23,8 +27,7 @@ export function sortByDependencies<T extends ItemWithDependencies>(
     if (visitedIds.has(item.id)) return
     visitedIds.add(item.id)
     for (const id of item.dependsOn)
-      for (const maybeDep of itemsAndLinks)
-        if (maybeDep.id === id || maybeDep.id.startsWith(id.endsWith('/') ? id : `${id}/`)) addAfterDeps(maybeDep)
+      for (const maybeDep of itemsAndLinks) if (isNamedBy(id, maybeDep)) addAfterDeps(maybeDep)
     sortedItems.push(item)
   }
   for (const item of items) addAfterDeps(item)

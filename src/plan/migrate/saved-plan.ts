@@ -6,7 +6,8 @@ import { listActions, planCommandLineOptionsSchema } from '../types.ts'
 
 const recordedSince09 = [volumesLoss, restartedTasksLoss]
 
-export function migrateSavedPlan(plan: DcosPlan): ApprovedPlan {
+export function migrateSavedPlan(saved: DcosPlan): ApprovedPlan {
+  const plan = saved.runbook === 'restore-marathon' ? withoutLastIdleGate(saved) : saved
   // Plans name their release since 0.8.0. Before, they recorded at most the losses that are only counted.
   if (plan.release?.startsWith('0.9.')) return { ...plan, unrecorded: { losses: [] } }
   if (plan.release?.startsWith('0.8.')) return { ...plan, unrecorded: { losses: recordedSince09 } }
@@ -14,6 +15,15 @@ export function migrateSavedPlan(plan: DcosPlan): ApprovedPlan {
   const madeFrom = plan.madeFrom ?? planCommandLineOptionsSchema.safeParse(inferOptions(plan)).data
   return { ...plan, ...(madeFrom && { madeFrom }), unrecorded: { losses: recordedSince09, mostOthers: true } }
 }
+
+/** Up to 0.9.0, a restore of apps asked twice at its end whether they were still being deployed. */
+const withoutLastIdleGate = (plan: DcosPlan): DcosPlan => ({
+  ...plan,
+  stages: plan.stages.map(stage => ({
+    ...stage,
+    parts: stage.parts.filter(({ id }) => id !== 'afterwards/no-deployments'),
+  })),
+})
 
 const appsOrJobsTitle = /^Restore (?:all apps|the jobs|(\/\S*)) of (Marathon|Metronome) on \S+ from (\S+) \((\w+)\)$/
 

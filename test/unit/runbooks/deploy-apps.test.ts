@@ -6,6 +6,7 @@ import { buildRestoreJobsPlan, type ComparedJob } from '../../../runbooks/restor
 import type { PinnedBackupObject } from '../../../src/plan/actions/backup.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
+import { listActions } from '../../../src/plan/types.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
 import { checkAndFormatPlan } from '../plan/plan-text.ts'
 
@@ -136,4 +137,11 @@ describe('jobs', () => {
     await expect(checkAndFormatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/restore jobs, ${how}.txt`)
     expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
   })
+})
+
+test.each([
+  ['overwrite', ['/shop/pod', '/shop/web']],
+  ['mirror', []],
+] as const)('a restore by %s goes on past the stalled deployments of %j', (mode, ids) => {
+  expect(listActions(planOf(mode)).flatMap(action => ('mayStall' in action ? action.id : []))).toEqual(ids)
 })

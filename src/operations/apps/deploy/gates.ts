@@ -18,7 +18,7 @@ import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate } from '../../../plan/override.ts'
 
-export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
+export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods, onlyWarns }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
   const unhealthyTexts = await describeUnhealthyApps(marathon, { apps, pods })
   const expected = 'all instances healthy, no deployment running'
@@ -28,7 +28,7 @@ export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods }
     saw: formatShortList(unhealthyTexts, '; '),
     wanted: expected,
     remedy: suggest`find out why:  dcos marathon app show ID`,
-    ...atThisGate(unhealthyTexts),
+    ...(onlyWarns ? { onlyWarns, down: unhealthyTexts } : atThisGate(unhealthyTexts)),
   }
 }
 

@@ -42,17 +42,24 @@ export const putAppHandler: ActionHandler<'put-app'> = {
     return isUnedited ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },
 
-  async perform(action, ctx, stepContext) {
-    const { kind, id } = action
-    let appState = await readState(action, ctx)
-    if (isHalfDone(appState.current, appState.changedFields)) await waitForAppDeployments(ctx, action, stepContext)
-    else appState = await deploy(action, ctx, stepContext)
-    if (isHalfDone(appState.current, appState.changedFields)) appState = await deploy(action, ctx, stepContext)
-    const { wanted, changedFields } = appState
-    if (changedFields.length > 0)
-      throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${changedFields.join(', ')}`)
-    return `${id} matches ${describeSource(action)}, instances: ${getInstanceCount(kind, wanted)}`
-  },
+  perform: (action, ctx, stepContext) =>
+    deployUntilSame(action, ctx, stepContext).catch((error: unknown) => {
+      if (!action.mayStall || !(error instanceof DeploymentStalledError)) throw error
+      stepContext.log(error.progressMessage, 'warning')
+      return `Marathon still deploys ${action.id}`
+    }),
+}
+
+async function deployUntilSame(action: PutApp, ctx: ClusterContext, stepContext: StepContext): Promise<string> {
+  const { kind, id } = action
+  let appState = await readState(action, ctx)
+  if (isHalfDone(appState.current, appState.changedFields)) await waitForAppDeployments(ctx, action, stepContext)
+  else appState = await deploy(action, ctx, stepContext)
+  if (isHalfDone(appState.current, appState.changedFields)) appState = await deploy(action, ctx, stepContext)
+  const { wanted, changedFields } = appState
+  if (changedFields.length > 0)
+    throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${changedFields.join(', ')}`)
+  return `${id} matches ${describeSource(action)}, instances: ${getInstanceCount(kind, wanted)}`
 }
 
 /**

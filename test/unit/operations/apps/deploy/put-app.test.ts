@@ -3,6 +3,7 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { removeAppHandler } from '../../../../../src/operations/apps/deploy/change-app.ts'
+import { appsSettledCheck } from '../../../../../src/operations/apps/deploy/gates.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
 import type { PinnedBackupObject } from '../../../../../src/plan/actions/backup.ts'
 import type { Action } from '../../../../../src/plan/actions.ts'
@@ -105,6 +106,15 @@ describe('an app that is to be given back', () => {
     await expect(perform({ within: 0 })).rejects.toThrow(/deployment d1 of \/a has not ended within 0 s .*It continues/)
 
     expect(await look()).toBe('under-way')
+  })
+
+  test('on which no later step depends lets the run go on, and its last gate names it', async () => {
+    marathon.deploymentsLast = 1000
+
+    expect(await perform({ within: 0, mayStall: true })).toBe('Marathon still deploys /a')
+
+    const check = { ask: 'apps-settled', apps: ['/a'], pods: [], onlyWarns: true } as const
+    expect(await appsSettledCheck(check, ctx)).toMatchObject({ onlyWarns: true, down: ['/a is being deployed'] })
   })
 
   test('that Marathon keeps otherwise is not called done', async () => {
