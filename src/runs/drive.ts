@@ -155,6 +155,7 @@ function createEnginePorts(
   renderer: RunRenderer,
 ): EnginePorts<Action, Check, ClusterContext> {
   const start = readProcessStart(process.pid)
+  ctx.hosts.startClosingIdle?.()
   return {
     processIdentity: { ...whoami(), ...(start !== undefined && { start }) },
     ctx,

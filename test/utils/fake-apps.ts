@@ -103,7 +103,9 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
     if (path.startsWith('/v2/apps?')) {
       const listDeployments = (app: Fields) =>
         fake.deployments.flatMap(({ id, of, left }) => (of === app.id && left > 0 ? { id } : []))
-      return json({ apps: [...fake.apps.values()].map(app => withCounts({ deployments: listDeployments(app), ...app })) })
+      return json({
+        apps: [...fake.apps.values()].map(app => withCounts({ deployments: listDeployments(app), ...app })),
+      })
     }
     const old = remembered.get(decodeURIComponent(path.slice('/v2/apps'.length)))
     if (old) return json(told(old))

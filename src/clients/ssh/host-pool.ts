@@ -22,6 +22,8 @@ export interface HostPoolOptions {
   readonly pulse: LoginTimeoutAndKeepalive
   /** A connection with no open channel is closed after this time, a minute by default. */
   readonly closeIdleAfterMs?: number
+  /** While this is true, none is closed, unless they take half of the files that the process may open. */
+  readonly keepsIdle?: () => boolean
   /** Returns the sudo password. It is read only after `afterLogin`, so that it is never sent to the wrong machine. */
   readonly sudoPassword?: () => Promise<Secret>
   readonly isSudoOff?: boolean
@@ -53,6 +55,17 @@ export function createHostPool(options: HostPoolOptions): HostPool {
  * the address from 15 s on (PerSourcePenalties).
  */
 const rememberRefusalMs = 10_000
+
+let maxOpenFiles: number | undefined
+
+function getMaxOpenFiles(): number {
+  // Otherwise the report looks up the name of every socket's address.
+  Object.assign(process.report, { excludeNetwork: true })
+  maxOpenFiles ??= Number((process.report.getReport() as UserLimits).userLimits?.open_files.soft) || Infinity
+  return maxOpenFiles
+}
+
+type UserLimits = { readonly userLimits?: { readonly open_files: { readonly soft: number | 'unlimited' } } }
 
 interface PooledHost {
   readonly line: SshConnection
@@ -169,6 +182,7 @@ class SharedHosts implements HostPool {
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
     const closeIdleConnections = () => {
+      if (this.#options.keepsIdle?.() && this.#connections.size < getMaxOpenFiles() / 2) return
       for (const pooledConnection of this.#connections) {
         if (!pooledConnection.dropped && pooledConnection.idleMs >= closeIdleAfterMs) pooledConnection.close()
         if (pooledConnection.dropped) this.#connections.delete(pooledConnection)

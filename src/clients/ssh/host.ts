@@ -126,6 +126,8 @@ export interface LoginHistory {
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
 export interface HostPool {
   readonly logins?: LoginHistory
+  /** Until this is called, unused connections stay open, since a plan goes over all nodes several times. */
+  startClosingIdle?(): void
   /**
    * Returns the connected node. Errors from connecting or from `afterLogin` are thrown, and the next call tries again.
    * @param rootScriptCount the number of root scripts that the caller will run next; if this call logs in, their shells

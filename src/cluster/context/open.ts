@@ -30,6 +30,7 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
   const changingMembers = new Map<NodeName, EnsembleMember>()
   const pinnedMembers = new Map<NodeName, EnsembleMember>()
   const logins: LoginHistory = { certificates: new Map(), refusedBy: new Set() }
+  let keepsIdle = true
   const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
     for (const { name, address } of nodesToAdd) refuseDuplicateName(name, address, byName.get(name)?.address ?? address)
     const newNodes = nodesToAdd.filter(({ name }) => !byName.has(name))
@@ -45,7 +46,12 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     }
     const loginOptions = getClusterKindAdapter({ file: clusterFile }).getLogins(clusterFile, newNodes, loginRecords)
     if (!loginOptions) return
-    const newNodesHostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment), logins })
+    const newNodesHostPool = createHostPool({
+      ...loginOptions,
+      ...getLoginOptions(clusterFile, environment),
+      logins,
+      keepsIdle: () => keepsIdle,
+    })
     for (const { name } of newNodes) poolsByNode.set(name, newNodesHostPool)
   }
   addNodes(clusterFile.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
@@ -84,6 +90,9 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     cache: new Map(),
     hosts: {
       logins,
+      startClosingIdle() {
+        keepsIdle = false
+      },
       host(nodeName, rootScriptCount) {
         const hostPool = poolsByNode.get(nodeName)
         if (hostPool) return withWaitIndicator('the login to', nodeName, hostPool.host(nodeName, rootScriptCount))

@@ -127,6 +127,18 @@ test('a line that nobody uses is closed, and the next call dials again', async (
   expect(server.logins).toBe(2)
 })
 
+test('a plan logs in once, however long it leaves a node alone', async () => {
+  stopClock()
+  const { hosts, server } = await open({ closeIdleAfterMs: 100, keepsIdle: () => true })
+  await hosts.host('m1')
+
+  await vi.advanceTimersByTimeAsync(500)
+  vi.useRealTimers()
+
+  await (await hosts.host('m1')).run('true', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs })
+  expect(server.logins).toBe(1)
+})
+
 test('keys and known_hosts are read once, however often nodes are dialled', async () => {
   const { hosts, server } = await open()
   const m1 = await hosts.host('m1')

@@ -32,6 +32,7 @@ export interface Reach {
   readonly logins?: LoginHistory
   readonly config?: string
   readonly closeIdleAfterMs?: number
+  readonly keepsIdle?: () => boolean
   readonly afterLogin?: (host: Host) => Promise<void>
 }
 
@@ -48,6 +49,7 @@ export async function reach(how: Reach): Promise<HostPool> {
     pulse: { ...patientPulse, ...how.pulse },
     ...(how.closeIdleAfterMs === undefined ? {} : { closeIdleAfterMs: how.closeIdleAfterMs }),
     ...(sudoPassword ? { sudoPassword: async () => sudoPassword } : {}),
+    ...(how.keepsIdle && { keepsIdle: how.keepsIdle }),
     logins: how.logins,
     afterLogin: how.afterLogin ?? (async () => {}),
   })
