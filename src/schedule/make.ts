@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
+import { parseProxyUrl } from '../clients/http/proxy-variables.ts'
 import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { InvalidCronExpressionError, parseCron } from '../formats/cron-expression.ts'
@@ -87,7 +88,7 @@ export function buildSchedule(
         HOME: runAsAccount.homeDir,
         PATH: buildPath(dcosctlDir),
         ...(xdgStateHome !== getDefaultStateHome(runAsAccount.homeDir) && { XDG_STATE_HOME: xdgStateHome }),
-        ...pickInheritedVariables(environment),
+        ...pickInheritedVariables(environment, clusterFile),
       },
       mailTo: validateMailAddress(flags.mail),
     }
@@ -128,17 +129,22 @@ export const inheritedVariables = [
   'AWS_SHARED_CREDENTIALS_FILE',
 ]
 
-function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const inheritedEnvEntries = inheritedVariables.flatMap(variableName => {
-    const envValue = environment[variableName]
-    return envValue ? [[variableName, envValue] as const] : []
+function pickInheritedVariables(
+  environment: NodeJS.ProcessEnv,
+  { proxy }: ClusterFile,
+): Readonly<Record<string, string>> {
+  const entries = inheritedVariables.flatMap(name => {
+    const value = environment[name]
+    if (!value) return []
+    if (!/^https?_proxy$/i.test(name) || !value.includes('@')) return [[name, value]]
+    // With a bare / or # in the password, the URL's host is the user's name.
+    const addressAlone = proxy && parseProxyUrl(value.replace(/^(\w+:\/\/)?.*@/s, '$1'))?.origin
+    if (addressAlone) return [[name, addressAlone]]
+    throw usageError(
+      `${name} holds a user or password, and everybody can read the installed file.`,
+      "put USER:PASSWORD into a file that only the schedule's user can read",
+      suggest`name it in the cluster file, and try again:  proxy: { login: { file: /etc/dcosctl/proxy-login } }`,
+    )
   })
-  for (const [variableName, envValue] of inheritedEnvEntries) {
-    const valueAsUrl = URL.parse(envValue)
-    if (valueAsUrl?.username || valueAsUrl?.password || (/_proxy$/i.test(variableName) && envValue.includes('@')))
-      throw new UnwritableScheduleValueError(
-        `${variableName} holds a user or password, and everybody can read the installed file`,
-      )
-  }
-  return Object.fromEntries(inheritedEnvEntries)
+  return Object.fromEntries(entries)
 }

@@ -3,7 +3,7 @@
 import { OperationError } from '../base/errors.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest, toFlags } from '../base/text/suggestion.ts'
 import { OutboundConnectionError } from '../clients/http/outbound.ts'
-import { isS3Answer, type ProxyInUse } from './s3-proxy.ts'
+import { StsError } from './s3-login-services.ts'
 import { StoreError } from './store.ts'
 
 export interface S3ErrorContext {
@@ -19,7 +19,8 @@ export interface S3ErrorContext {
   readonly awsProfile?: string | undefined
   /** The access key id to show in messages. Undefined if no credentials were found. */
   readonly accessKeyId: string | undefined
-  readonly proxy?: ProxyInUse | undefined
+  /** The proxy's host and port, and the host that was asked through it. */
+  readonly proxy?: { readonly proxyAddress: string; readonly targetHost: string } | undefined
 }
 
 export class NotS3Error extends OperationError {
@@ -31,9 +32,10 @@ const setting = ({ configKey = 'store' }: S3ErrorContext, name: string): string 
 /** Converts an SDK or network error to a StoreError. @param failedOp the operation that failed, e.g. `can't write a/b` */
 export function s3Error(context: S3ErrorContext, failedOp: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
-  const { name, status, message } = getS3ErrorInfo(error)
+  const sdkError = error instanceof StsError ? error.cause : error
+  const { name, status, message } = getS3ErrorInfo(sdkError)
   // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
-  if (error instanceof NotS3Error || (status === 200 && name === 'Error')) {
+  if (error instanceof NotS3Error || (sdkError === error && status === 200 && name === 'Error')) {
     const { why, remedy } = mentionProxy(context, {
       trouble: 'no-such-place',
       why: 'the server answers, but not as S3 does',
@@ -41,9 +43,15 @@ export function s3Error(context: S3ErrorContext, failedOp: string, error: unknow
     })
     return new StoreError('no-such-place', context.where, `${failedOp}: ${why}`, remedy === undefined ? {} : { remedy })
   }
-  const plain = explainProxyOrHostName(context, error) ?? explainClass(context, name) ?? explain(context, name, status)
-  const { trouble, why, remedy } = mayComeFromProxy(error) ? mentionProxy(context, plain) : plain
-  const reasonWithS3Details = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
+  const plain =
+    error instanceof StsError
+      ? explainSts(context, error)
+      : (explainNoRoute(error) ??
+        explainHostName(context, error) ??
+        explainClass(context, name) ??
+        explain(context, name, status))
+  const { trouble, why, remedy } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
+  const reasonWithS3Details = `${why ?? 'the server refused'} (${[status, sdkError instanceof OutboundConnectionError ? '' : name, message].filter(Boolean).join(' ')})`
   return new StoreError(trouble, context.where, `${failedOp}: ${reasonWithS3Details}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
@@ -121,16 +129,35 @@ function explainClass(context: S3ErrorContext, errorName: string): Explained | u
   return { trouble: 'unsupported', remedy }
 }
 
-/**
- * Explains errors caused by the proxy or the bucket's own host name, for which advice about the endpoint would mislead.
- */
-function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): Explained | undefined {
-  if (error instanceof OutboundConnectionError)
-    return {
-      trouble: 'unreachable',
-      why: 'no way leads there',
-      remedy: 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server',
-    }
+function explainNoRoute(error: unknown, serverLabel = 'it'): Explained | undefined {
+  if (!(error instanceof OutboundConnectionError)) return undefined
+  const remedy = error.loginRemedy ?? 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server'
+  return { trouble: 'unreachable', why: `no way leads to ${serverLabel}`, remedy }
+}
+
+function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }: StsError): Explained {
+  const { name, status } = getS3ErrorInfo(cause)
+  const sts = serverUrl ? `STS at ${serverUrl}` : 'STS'
+  const correctName = 'correct the endpoint of STS in ~/.aws/config'
+  const explainAnswer = (httpStatus: number): Explained => {
+    if (httpStatus >= 500) return { trouble: 'busy', why: `${sts} keeps failing`, remedy: 'try again later' }
+    if (![400, 401, 403].includes(httpStatus))
+      return { trouble: 'other', why: `${sts} does not answer as STS does`, remedy: correctName }
+    const roleSource = process.env.AWS_ROLE_ARN && !context.awsProfile ? 'AWS_ROLE_ARN' : 'role_arn in ~/.aws/config'
+    const remedy = `check the role (${roleSource}), its trust policy, and the key or token that asks for it`
+    return { trouble: 'denied', why: `${sts} refused`, remedy }
+  }
+  const explained =
+    explainNoRoute(cause, sts) ??
+    (status === undefined ? explainNetwork(name, sts, serverUrl, correctName) : explainAnswer(status))
+  return {
+    ...explained,
+    why: `STS gave no credentials for the role ${roleArn}${explained.why ? `: ${explained.why}` : ''}`,
+  }
+}
+
+/** Explains errors caused by the bucket's own host name, for which advice about the endpoint would mislead. */
+function explainHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): Explained | undefined {
   const endpointHost = URL.parse(endpoint ?? '')?.hostname ?? 'the endpoint'
   const bucketHostName = `${bucket}.${endpointHost}`
   const { name, message } = getS3ErrorInfo(error)
@@ -142,12 +169,11 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
   return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHostName}`, remedy: pathStyleFix }
 }
 
-/** True for silence, and for an answer without the marks of S3. Some servers send their 404 without any. */
-function mayComeFromProxy(error: unknown): boolean {
+/** True for silence, and for an answer without the code that S3 and STS give their errors. */
+function lacksErrorOfService(error: unknown): boolean {
   const { name, status } = getS3ErrorInfo(error)
   if (status === undefined) return networkErrors.has(name) && !(error instanceof OutboundConnectionError)
-  const { $response } = error as { readonly $response?: { readonly headers?: Record<string, string> } }
-  return status !== 404 && !isS3Answer($response?.headers ?? {})
+  return !(error instanceof Error && ('Code' in error || 'Error' in error))
 }
 
 function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Explained {
@@ -156,7 +182,7 @@ function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Exp
   const proxyFix = `have the proxy allow ${proxy.targetHost}, or add that to NO_PROXY`
   return {
     trouble: errorKind,
-    why: `${why}, unless the proxy ${proxy.proxyAddress} is the cause`,
+    why: `${why}, when asked through the proxy ${proxy.proxyAddress}`,
     remedy: remedy === undefined ? proxyFix : prefixSuggestion(`${proxyFix}; if it is not the cause, `, remedy),
   }
 }
@@ -177,11 +203,6 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
   if (name === 'NoSuchBucket') {
     const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: createBucketSuggestion }
-  }
-  // With IRSA or an assumed role, STS has answered, and the bucket was never asked.
-  if (accessKeyId === undefined && status !== undefined && status < 500) {
-    const remedy = `check the role (${process.env.AWS_ROLE_ARN ? 'AWS_ROLE_ARN' : 'role_arn in ~/.aws/config'}), its trust policy, and the token`
-    return { trouble: 'denied', why: 'the request for credentials was refused', remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
@@ -227,15 +248,16 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
-  return status === undefined ? explainNetwork(s3ErrorContext, name) : { trouble: 'other' }
+  if (status !== undefined) return { trouble: 'other' }
+  const { endpoint } = s3ErrorContext
+  const correctName = `correct ${setting(s3ErrorContext, 'endpoint')} in the cluster file`
+  return explainNetwork(name, endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com', correctName)
 }
 
 /** Explains errors that came without a response from the server. */
-function explainNetwork(s3ErrorContext: S3ErrorContext, name: string): Explained {
-  const { endpoint } = s3ErrorContext
-  const [serverLabel, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
+function explainNetwork(name: string, serverLabel: string, url: string, correctName: string): Explained {
   const asUnreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
-  const { hostname } = new URL(url)
+  const hostname = URL.parse(url)?.hostname ?? url
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return asUnreachable(
       `this host can't resolve the name ${hostname}`,
@@ -249,10 +271,7 @@ function explainNetwork(s3ErrorContext: S3ErrorContext, name: string): Explained
   if (name === 'CERT_NOT_YET_VALID')
     return asUnreachable(`the certificate of ${serverLabel} is not valid yet, or this host's clock is wrong`, setClock)
   if (name === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return asUnreachable(
-      `the certificate of ${serverLabel} is for another name`,
-      `correct ${setting(s3ErrorContext, 'endpoint')} in the cluster file`,
-    )
+    return asUnreachable(`the certificate of ${serverLabel} is for another name`, correctName)
   if (unknownCaErrorCodes.has(name))
     return asUnreachable(
       `this host does not trust the certificate of ${serverLabel}`,

@@ -4,9 +4,11 @@ import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
 import type { ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
-import { createRouteAgent, type OutboundRoute } from '../clients/http/routes.ts'
+import { createRouteAgent } from '../clients/http/route-agent.ts'
+import type { OutboundRoute } from '../clients/http/routes.ts'
 import { logS3Requests } from './s3-log.ts'
-import { routeThroughProxy } from './s3-proxy.ts'
+import { configureLoginServices } from './s3-login-services.ts'
+import { createRoutingHandler, type RequestHandler, type SdkRequest } from './s3-proxy.ts'
 import { renewExpiredCredentials } from './s3-renewal.ts'
 import { createS3RetryStrategy, defaultS3Timeouts, type S3Timeouts } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
@@ -58,27 +60,40 @@ export function formatS3Location({ bucket, prefix, endpoint }: S3Options): strin
   return `s3://${[bucket, prefix].filter(bucketOrPrefix => bucketOrPrefix !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: ProxyEnvironmentOptions): S3Client {
+/** @param configuredEndpoint what the variables or the profile name, for a store without an `endpoint` */
+export function createS3Client(
+  sdk: S3Sdk,
+  options: S3Options,
+  proxyOptions: ProxyEnvironmentOptions,
+  configuredEndpoint?: string,
+): S3Client {
   const { endpoint, credentials, profile, timeouts = defaultS3Timeouts } = options
-  const toHandlerConfig = (route: OutboundRoute | undefined) => ({
-    httpAgent: createRouteAgent('http:', route),
-    httpsAgent: createRouteAgent('https:', route),
-    connectionTimeout: timeouts.connectTimeoutMs,
-    socketTimeout: timeouts.idleTimeoutMs,
-    requestTimeout: timeouts.answerTimeoutMs,
-    throwOnRequestTimeout: true,
-  })
+  const createRouteHandler = async (protocol: string, route: OutboundRoute | undefined) => {
+    const agent = await createRouteAgent(protocol, route)
+    const requestHandler = {
+      httpAgent: agent,
+      httpsAgent: agent,
+      connectionTimeout: timeouts.connectTimeoutMs,
+      socketTimeout: timeouts.idleTimeoutMs,
+      requestTimeout: timeouts.answerTimeoutMs,
+      throwOnRequestTimeout: true,
+    }
+    return new sdk.S3Client({ region: options.region, requestHandler }).config.requestHandler
+  }
+  const requestHandler = limitSilence(createRoutingHandler(createRouteHandler, proxyOptions), timeouts)
   const client = new sdk.S3Client({
     region: options.region,
     // Silence the SDK's warning about a key in the environment besides the profile: that key is for another store.
     ...(profile === undefined ? {} : { profile, logger: { debug() {}, info() {}, warn() {}, error() {} } }),
     ...(options.pathStyle === undefined ? {} : { forcePathStyle: options.pathStyle }),
+    ignoreConfiguredEndpointUrls: true,
+    ...(configuredEndpoint === undefined ? {} : { endpoint: configuredEndpoint }),
     // Other servers answer 411 or 501 to the SDK's checksums. We rely on our own SHA-256.
     ...(endpoint === undefined
       ? {}
       : { endpoint, requestChecksumCalculation: 'WHEN_REQUIRED', responseChecksumValidation: 'WHEN_REQUIRED' }),
     ...(credentials === undefined
-      ? { ignoreCache: true }
+      ? { ignoreCache: true, ...configureLoginServices(sdk, options, requestHandler) }
       : {
           credentials: {
             accessKeyId: credentials.accessKeyId,
@@ -86,14 +101,8 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
           },
         }),
     retryStrategy: createS3RetryStrategy(timeouts),
-    requestHandler: toHandlerConfig(undefined),
+    requestHandler,
   })
-  routeThroughProxy(
-    client.config.requestHandler,
-    route => new sdk.S3Client({ region: options.region, requestHandler: toHandlerConfig(route) }).config.requestHandler,
-    proxyOptions,
-  )
-  limitSilence(client, timeouts)
   if (credentials === undefined) renewExpiredCredentials(client)
   logS3Requests(client, options.bucket)
   if (usesMd5(options)) {
@@ -108,14 +117,13 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
   return client
 }
 
-function limitSilence({ config: { requestHandler } }: S3Client, timeouts: S3Timeouts): void {
-  const originalHandle = requestHandler.handle.bind(requestHandler)
-  requestHandler.handle = (request: { hostname: string; port?: number; method: string }, httpOptions?: object) =>
+const limitSilence = (handler: RequestHandler, timeouts: S3Timeouts): RequestHandler => ({
+  handle: (request: SdkRequest, httpOptions?: object) =>
     sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, timeouts, abortSignal =>
       // An upload may take any time, as long as data keeps flowing.
-      originalHandle(request, { ...httpOptions, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
-    )
-}
+      handler.handle(request, { ...httpOptions, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
+    ),
+})
 
 /**
  * True if requests carry an MD5 checksum. Deleting, and writing to a bucket with retention, need a checksum. MD5 is the

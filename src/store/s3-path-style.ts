@@ -1,12 +1,11 @@
 // Finds out whether the bucket goes into the host name or into the path.
 import { isIP } from 'node:net'
-import { hasErrorCode } from '../base/errors.ts'
-import type { ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
+import { OutboundConnectionError, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
 import { findProxy, type OutboundDestination, urlToDestination } from '../clients/http/proxy-variables.ts'
-import { connectOnRoute, RouteClosedError } from '../clients/http/routes.ts'
+import { openSocket, RouteClosedError } from '../clients/http/routes.ts'
 import { sendSmallRequest } from '../clients/http/small-request.ts'
+import { getErrorCode } from '../clients/http/through-proxy.ts'
 import type { S3Options } from './s3-options.ts'
-import { isS3Answer } from './s3-proxy.ts'
 
 /** True if the bucket must go into the path. The host name is preferred, because some servers reject the path style. */
 export async function usesPathStyle(
@@ -30,20 +29,19 @@ export async function usesPathStyle(
 /** A proxy looks the name up only when it gets a request. Without one, a connection is enough. */
 async function tryToReach(destination: OutboundDestination, proxyOptions: ProxyEnvironmentOptions): Promise<void> {
   if (findProxy(destination, proxyOptions.env) === undefined) {
-    const socket = await connectOnRoute(destination, { kind: 'direct' }).catch((error: unknown) => {
+    const socket = await openSocket(destination).catch((error: unknown) => {
       throw error instanceof RouteClosedError ? error.cause : error
     })
     socket.destroy()
     return
   }
   const serverUrl = new URL(`${destination.isTls ? 'https' : 'http'}://${destination.host}:${destination.port}`)
-  const headRequestOptions = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
-  const { answer, doubt } = await sendSmallRequest(serverUrl, headRequestOptions, { ...proxyOptions, warn() {} })
+  const answer = await sendSmallRequest(serverUrl, { method: 'HEAD', timeoutMs: 15_000 }, proxyOptions)
   answer.discard()
-  if (doubt) throw doubt
 }
 
 function faultOfName(error: unknown): string | undefined {
-  if (hasErrorCode(error, 'ENOTFOUND', 'EAI_AGAIN')) return "can't be resolved"
-  return hasErrorCode(error, 'ERR_TLS_CERT_ALTNAME_INVALID') ? "is not in the server's certificate" : undefined
+  const code = error instanceof OutboundConnectionError ? error.directCode : getErrorCode(error)
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return "can't be resolved"
+  return code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? "is not in the server's certificate" : undefined
 }

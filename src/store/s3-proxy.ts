@@ -1,21 +1,16 @@
-// Sends the requests of the AWS SDK through a proxy, and tells the proxy's answers from those of S3.
+// Sends the requests of the AWS SDK through a proxy.
 import type { Readable } from 'node:stream'
 import type { S3Client } from '@aws-sdk/client-s3'
-import {
-  findProxyInUse,
-  type OutboundAnswer,
-  type ProxyEnvironmentOptions,
-  sendOutbound,
-} from '../clients/http/outbound.ts'
-import { type OutboundDestination, urlToDestination } from '../clients/http/proxy-variables.ts'
+import { type ProxyEnvironmentOptions, sendOutbound } from '../clients/http/outbound.ts'
+import { urlToDestination } from '../clients/http/proxy-variables.ts'
 import { addressRequest, type OutboundRoute } from '../clients/http/routes.ts'
 
-type RequestHandler = S3Client['config']['requestHandler']
+export type RequestHandler = S3Client['config']['requestHandler']
 
-interface SdkRequest {
+export interface SdkRequest {
   readonly protocol: string
   readonly hostname: string
-  readonly port?: number
+  readonly port?: number | undefined
   readonly method: string
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
@@ -27,65 +22,49 @@ interface SdkResponse {
   readonly body: Readable
 }
 
-export interface ProxyInUse {
-  /** Its host and port. */
-  readonly proxyAddress: string
-  /** The host that is reached through it. */
-  readonly targetHost: string
-}
-
-const lastServers = new WeakMap<RequestHandler, OutboundDestination>()
-
-/** S3 servers give each request an id, or at least send their errors as XML. A proxy sends a web page or nothing. */
-export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
-  Object.keys(headers).some(headerName => /^x-(amzn?|goog|guploader)-/.test(headerName)) ||
-  /^(application|text)\/xml/.test(String(headers['content-type']))
+export const getServerUrl = ({ protocol, hostname, port }: SdkRequest): URL =>
+  new URL(`${protocol}//${hostname}:${port ?? ''}`)
 
 /**
- * Makes `requestHandler` try each route. The SDK takes no agent with a request, so each route needs a handler of its
+ * Returns a handler that tries each route. The SDK takes no agent with a request, so each route needs a handler of its
  * own. Our request bodies are in memory, and can be sent again.
  */
-export function routeThroughProxy(
-  requestHandler: RequestHandler,
-  createRouteHandler: (route: OutboundRoute) => RequestHandler,
+export function createRoutingHandler(
+  createRouteHandler: (protocol: string, route: OutboundRoute | undefined) => Promise<RequestHandler>,
   proxyOptions: ProxyEnvironmentOptions,
-): void {
-  const directHandler = { handle: requestHandler.handle.bind(requestHandler) }
-  const handlerByRouteKey = new Map<string, RequestHandler>()
-  const handlerFor = (route: OutboundRoute) => {
-    const kindAndProxy = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
-    const routeHandler = handlerByRouteKey.get(kindAndProxy) ?? createRouteHandler(route)
-    handlerByRouteKey.set(kindAndProxy, routeHandler)
+): RequestHandler {
+  const handlerByRoute = new Map<string, Promise<RequestHandler>>()
+  const handlerFor = (protocol: string, route: OutboundRoute | undefined) => {
+    const routeKey = JSON.stringify([protocol, route])
+    const routeHandler = handlerByRoute.get(routeKey) ?? createRouteHandler(protocol, route)
+    handlerByRoute.set(routeKey, routeHandler)
     return routeHandler
   }
-  requestHandler.handle = async (sdkRequest: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
-    const serverUrl = new URL(`${sdkRequest.protocol}//${sdkRequest.hostname}:${sdkRequest.port ?? ''}`)
-    const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
-    const destination = urlToDestination(serverUrl)
-    lastServers.set(requestHandler, destination)
-    const { answer: s3Answer } = await sendOutbound(destination, proxyOptions, signal, async (route, abortSignal) => {
-      const { path, routeHeaders } = addressRequest(route, { ...sdkRequest, host: serverUrl.host })
-      const routed = { ...sdkRequest, path, headers: { ...sdkRequest.headers, ...routeHeaders } }
-      const { response }: { response: SdkResponse } = await (route ? handlerFor(route) : directHandler).handle(routed, {
-        ...options,
-        abortSignal,
+  return {
+    async handle(request: SdkRequest, options?: { readonly abortSignal?: unknown }) {
+      const serverUrl = getServerUrl(request)
+      const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
+      return sendOutbound(urlToDestination(serverUrl), proxyOptions, signal, async (route, abortSignal) => {
+        const { path, routeHeaders } = addressRequest(route, { ...request, host: serverUrl.host })
+        const routed = { ...request, path, headers: { ...request.headers, ...routeHeaders } }
+        const handler = await handlerFor(request.protocol, route)
+        const { response }: { response: SdkResponse } = await handler.handle(routed, { ...options, abortSignal })
+        const discard = () => void response.body.destroy()
+        return { response, status: response.statusCode, headers: response.headers, discard }
       })
-      const { statusCode: s3Status, headers: s3ReplyHeaders, body: responseBody } = response
-      return {
-        response,
-        status: s3Status,
-        headers: s3ReplyHeaders,
-        isFromServer: isS3Answer(s3ReplyHeaders),
-        discard: () => void responseBody.destroy(),
-      }
-    })
-    return { response: s3Answer.response }
+    },
   }
 }
 
-/** Returns the proxy through which the client's last request went, if any. */
-export function findLastProxy({ config }: S3Client, proxyOptions: ProxyEnvironmentOptions): ProxyInUse | undefined {
-  const lastDestination = lastServers.get(config.requestHandler)
-  const proxyAddress = lastDestination && findProxyInUse(lastDestination, proxyOptions)
-  return lastDestination && proxyAddress ? { proxyAddress, targetHost: lastDestination.host } : undefined
+/** Returns a function that names the server of the client's last request to S3. It may be the bucket's own host. */
+export function trackServerUrl(client: S3Client): () => URL | undefined {
+  let serverUrl: URL | undefined
+  client.middlewareStack.add(
+    nextHandler => middlewareArgs => {
+      serverUrl = getServerUrl(middlewareArgs.request as SdkRequest)
+      return nextHandler(middlewareArgs)
+    },
+    { step: 'build' },
+  )
+  return () => serverUrl
 }

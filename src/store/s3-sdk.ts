@@ -19,3 +19,5 @@ export {
   S3Client,
   UploadPartCommand,
 } from '@aws-sdk/client-s3'
+export { getDefaultRoleAssumer, getDefaultRoleAssumerWithWebIdentity } from '@aws-sdk/nested-clients/sts'
+export { loadConfig } from '@smithy/core/config'

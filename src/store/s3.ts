@@ -2,13 +2,19 @@
 
 import { randomBytes } from 'node:crypto'
 import { suggest } from '../base/text/suggestion.ts'
-import { defaultProxyEnvironmentOptions, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
+import {
+  defaultProxyEnvironmentOptions,
+  findProxyInUse,
+  type ProxyEnvironmentOptions,
+} from '../clients/http/outbound.ts'
+import { urlToDestination } from '../clients/http/proxy-variables.ts'
 import { createMeasuredStream, readStreamToBuffer } from './bytes.ts'
 import { deleteS3Objects, getS3ObjectLock } from './s3-delete.ts'
 import { findDemandedEncryption } from './s3-encryption.ts'
 import { getS3ErrorInfo, isS3AccessDenied, isS3NotImplemented, type S3ErrorContext, s3Error } from './s3-errors.ts'
 import { createS3ObjectExclusively, supportsConditionalPut } from './s3-exclusive.ts'
 import { listMultipartUploads, listS3Objects } from './s3-list.ts'
+import { StsError } from './s3-login-services.ts'
 import {
   buildS3CreateParams,
   createS3Client,
@@ -17,7 +23,8 @@ import {
   type S3Options,
 } from './s3-options.ts'
 import { usesPathStyle } from './s3-path-style.ts'
-import { findLastProxy } from './s3-proxy.ts'
+import { findConfiguredEndpoint } from './s3-profile.ts'
+import { trackServerUrl } from './s3-proxy.ts'
 import { openResumableS3Body } from './s3-read.ts'
 import { abortMultipartUpload, getUploadLastWriteTime, uploadS3Object } from './s3-upload.ts'
 import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type Store, StoreError } from './store.ts'
@@ -32,10 +39,12 @@ export async function createS3Store(
   proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
+  const endpoint = s3Options.endpoint ?? (await findConfiguredEndpoint(sdk, s3Options.profile, 's3'))
   const client = createS3Client(
     sdk,
     { ...s3Options, pathStyle: await usesPathStyle(s3Options, proxyOptions) },
     proxyOptions,
+    endpoint,
   )
   const location = formatS3Location(s3Options)
   const Bucket = s3Options.bucket
@@ -45,28 +54,32 @@ export async function createS3Store(
     assertValidStoreKey(location, storeKeyPrefix + objectKey)
     return { Bucket, Key: storeKeyPrefix + objectKey }
   }
-  const buildErrorContext = async (): Promise<S3ErrorContext> => {
-    const accessKeyId = await client.config.credentials().then(
-      ({ accessKeyId }) => accessKeyId,
-      () => undefined, // If there are no credentials, the error being explained already says so.
-    )
-    return {
+  const getLastServerUrl = trackServerUrl(client)
+  const explain = async (failedAction: string, error: unknown, key?: string): Promise<StoreError> => {
+    const isSts = error instanceof StsError
+    // If there are no credentials, the error being explained already says so.
+    const credentials = isSts ? undefined : await client.config.credentials().catch(() => undefined)
+    const serverUrl = isSts ? URL.parse(error.serverUrl ?? '') : getLastServerUrl()
+    const proxyAddress = serverUrl && findProxyInUse(urlToDestination(serverUrl), proxyOptions)
+    const context: S3ErrorContext = {
       where: location,
       configKey: s3Options.configKey,
       bucket: Bucket,
-      endpoint: s3Options.endpoint,
+      endpoint,
       region: s3Options.region,
+      key,
       awsProfile: s3Options.profile,
       storageClass: s3Options.storageClass,
-      accessKeyId,
-      proxy: findLastProxy(client, proxyOptions),
+      accessKeyId: credentials?.accessKeyId,
+      proxy: proxyAddress ? { proxyAddress, targetHost: serverUrl.hostname } : undefined,
     }
+    return s3Error(context, failedAction, error)
   }
   const withStoreErrors = async <T>(failedAction: string, s3Request: () => Promise<T>, key?: string): Promise<T> => {
     try {
       return await s3Request()
     } catch (error) {
-      throw s3Error({ ...(await buildErrorContext()), key }, failedAction, error)
+      throw await explain(failedAction, error, key)
     }
   }
   /** A test object is written like a real one, since policies may demand encryption (logstash-output-s3#146), but without a lock. */
@@ -80,7 +93,7 @@ export async function createS3Store(
     const setting =
       getS3ErrorInfo(error).name === 'AccessDenied' &&
       (await findDemandedEncryption(sdk, client, probeParams, () => store.delete([probeKey])))
-    if (!setting) throw s3Error(await buildErrorContext(), failedAction, error)
+    if (!setting) throw await explain(failedAction, error)
     throw new StoreError('denied', location, `${failedAction}: bucket ${Bucket} demands encryption by the server`, {
       cause: error,
       remedy: suggest`set this in the cluster file, under ${s3Options.configKey ?? 'store'}.s3:  ${setting}`,
@@ -90,7 +103,7 @@ export async function createS3Store(
     try {
       yield* listedItems
     } catch (error) {
-      throw s3Error(await buildErrorContext(), failedAction, error)
+      throw await explain(failedAction, error)
     }
   }
 
@@ -192,7 +205,7 @@ export async function createS3Store(
         return { keepsAllVersions: true, message: keepsVersionsMessage }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
-          throw s3Error(await buildErrorContext(), "can't ask whether the bucket keeps versions", error)
+          throw await explain("can't ask whether the bucket keeps versions", error)
         const unknownVersioningText = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
         return { keepsAllVersions: false, message: unknownVersioningText }
       }

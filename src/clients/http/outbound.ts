@@ -1,20 +1,25 @@
 // Sends a request to a server outside the cluster, through a proxy if the environment names one, and past the proxy
-// if that refuses. Node's own `proxyEnv` needs 22.21, and gives up where the proxy refuses.
+// if that fails. Node's own `proxyEnv` needs 22.21, and gives up where the proxy fails.
 
-import { hasErrorCode, OperationError } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
+import { Secret } from '../../base/secret.ts'
 import { warnOnce } from '../../base/text/warn-once.ts'
-import { findProxy, type OutboundDestination } from './proxy-variables.ts'
+import { ProxyLogin } from './proxy-login.ts'
+import { findProxy, type OutboundDestination, type ProxyVariable, parseProxyUrl } from './proxy-variables.ts'
+import { getUrlLogin, type OutboundRoute, RouteClosedError } from './routes.ts'
 import {
-  connectOnRoute,
-  describeProxyStatus,
-  describeRouteFailure,
-  type OutboundRoute,
-  RouteClosedError,
-  routeTimeoutMs,
-} from './routes.ts'
+  gatewayStatuses,
+  getErrorCode,
+  type OutboundAnswer,
+  type ProxyFailure,
+  type Send,
+  sendThroughProxy,
+} from './through-proxy.ts'
 
 export interface ProxyEnvironmentOptions {
   readonly env: NodeJS.ProcessEnv
+  /** Reads `proxy.login` of the cluster file. A login in the variable comes first. */
+  readonly readLogin?: (() => Promise<Secret>) | undefined
   /** Reports a setting that should be corrected even though the connection works. */
   readonly warn: (warning: string) => void
 }
@@ -24,42 +29,40 @@ export const defaultProxyEnvironmentOptions: ProxyEnvironmentOptions = { env: pr
 /** Both the proxy and a direct connection failed. The message omits the destination, which may be secret. */
 export class OutboundConnectionError extends OperationError {
   /** The error code of the direct attempt. */
-  readonly code: string
+  readonly directCode: string
+  /** The same, but only if another attempt may help. The AWS SDK retries by this field. */
+  readonly code: string | undefined
+  readonly loginRemedy: string | undefined
 
-  constructor(proxyRefusalText: string, directConnectError: unknown) {
-    const code = errorCode(directConnectError) ?? 'ETIMEDOUT'
-    super(`${proxyRefusalText}; without it: ${code}`)
-    this.code = code
+  constructor({ reason, loginRemedy }: ProxyFailure, directCode: string, hasWorkedDirectly: boolean) {
+    super(`${reason}; without it: ${directCode}`)
+    this.directCode = directCode
+    this.loginRemedy = loginRemedy
+    this.code = loginRemedy === undefined || hasWorkedDirectly ? directCode : undefined
   }
 }
 
-export interface OutboundAnswer {
-  readonly status: number
-  /** The names are in lower case. */
-  readonly headers: Readonly<Record<string, unknown>>
-  /** True if something in the answer proves that it is the server's own. */
-  readonly isFromServer: boolean
-  discard(): void
+/** What a command has learnt, for all of its stores and notifications. */
+interface Memory {
+  /** The route on which each server has last answered. It is tried first. */
+  readonly workingRoutes: Map<string, OutboundRoute['kind']>
+  /** By `user:password` from a variable; that of the cluster file is under ''. */
+  readonly logins: Map<string, Promise<ProxyLogin>>
 }
 
-/** Sends the request. It is called again for each route that is tried; without a proxy, `route` is undefined. */
-type Send<T> = (route: OutboundRoute | undefined, signal: AbortSignal) => Promise<T>
+const memories = new WeakMap<NodeJS.ProcessEnv, Memory>()
 
-export interface OutboundResult<T> {
-  readonly answer: T
-  /** Set if the answer may be the proxy's refusal, and no other route leads to the server. */
-  readonly doubt?: OutboundConnectionError
+function getMemory(env: NodeJS.ProcessEnv): Memory {
+  const memory = memories.get(env) ?? { workingRoutes: new Map(), logins: new Map() }
+  memories.set(env, memory)
+  return memory
 }
 
-const direct = { kind: 'direct' } as const
-
-/** The route on which each server has last answered. It is tried first. */
-const workingRoutes = new WeakMap<ProxyEnvironmentOptions, Map<string, OutboundRoute['kind']>>()
 const serverKey = ({ host, port, isTls }: OutboundDestination): string => `${host} ${port} ${isTls}`
 
 /**
- * Tries one route after the other, until the server itself answers. Corporate proxies often lead only to the internet,
- * while internal servers answer directly.
+ * Tries one route after the other. Corporate proxies often lead only to the internet, while internal servers answer
+ * directly.
  * @throws OutboundConnectionError, or what `send` throws
  */
 export async function sendOutbound<T extends OutboundAnswer>(
@@ -67,125 +70,76 @@ export async function sendOutbound<T extends OutboundAnswer>(
   proxyOptions: ProxyEnvironmentOptions,
   signal: AbortSignal,
   send: Send<T>,
-): Promise<OutboundResult<T>> {
-  const proxyEnvValue = findProxy(destination, proxyOptions.env)
-  if (proxyEnvValue === undefined) return { answer: await send(undefined, signal) }
-  const workingRouteByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
-  workingRoutes.set(proxyOptions, workingRouteByServer)
-  const proxyUrl = parseProxy(proxyEnvValue)
-  const workingRouteKind = workingRouteByServer.get(serverKey(destination))
-  let refusal = proxyUrl ? undefined : "the proxy's address is not an http or https URL"
-  let possibleRefusalResponse: T | undefined
-  let directConnectError: unknown
-  let isProxySilent = false
-  for (const route of listRoutes(destination, proxyUrl, workingRouteKind)) {
-    if (isProxySilent && route.kind !== 'direct') continue
-    const isRouteUntried = route.kind !== 'direct' && route.kind !== workingRouteKind
-    const proxyWatchdog = isRouteUntried && route.kind === 'forward' ? watchForSilence(destination) : undefined
-    try {
-      const answer = await send(route, proxyWatchdog ? AbortSignal.any([signal, proxyWatchdog.signal]) : signal)
-      const proxyRefusalInfo = route.kind === 'direct' ? undefined : findRefusal(answer, route, isRouteUntried)
-      if (proxyRefusalInfo) {
-        // The first route decides: after its 503, a later route's 403 must not prevent a retry.
-        if (proxyRefusalInfo.mayBeFinal && refusal === undefined) possibleRefusalResponse = answer
-        else answer.discard()
-        refusal ??= proxyRefusalInfo.reason
-        continue
+): Promise<T> {
+  const variable = findProxy(destination, proxyOptions.env)
+  if (variable === undefined) return send(undefined, signal)
+  const { workingRoutes } = getMemory(proxyOptions.env)
+  const server = serverKey(destination)
+  const proxy = await openProxy(variable, proxyOptions)
+  let failure = 'reason' in proxy ? proxy : undefined
+  const endTrial = 'reason' in proxy || workingRoutes.has(server) ? undefined : await proxy.login?.beginTrial(signal)
+  const workingKind = workingRoutes.get(server)
+  if (workingKind) endTrial?.()
+  // Most proxies allow CONNECT only to port 443, so plain HTTP is forwarded. Some do nothing but CONNECT.
+  const kinds = destination.isTls ? (['tunnel', 'direct'] as const) : (['forward', 'tunnel', 'direct'] as const)
+  let directCode = 'ETIMEDOUT'
+  try {
+    for (const kind of kinds.toSorted((a, b) => Number(b === workingKind) - Number(a === workingKind))) {
+      if (kind === 'direct') {
+        endTrial?.()
+        const answer = await send({ kind }, signal).catch((error: unknown) => {
+          if (!(error instanceof RouteClosedError)) throw error
+          directCode = getErrorCode(error.cause) ?? directCode
+          return undefined
+        })
+        if (!answer) continue
+        // The same failure without the proxy was the server's own, and is no reason to avoid the proxy.
+        if (!failure || gatewayStatuses.has(answer.status)) return answer
+        workingRoutes.set(server, kind)
+        proxyOptions.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${failure.reason}.`)
+        return answer
       }
-      possibleRefusalResponse?.discard()
-      // The same refusal without the proxy was the server's own, and is no reason to avoid the proxy.
-      if (route.kind === 'direct' && refusal && !answer.isFromServer && answer.status >= 300) return { answer }
-      workingRouteByServer.set(serverKey(destination), route.kind)
-      if (route.kind === 'direct' && refusal)
-        proxyOptions.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${refusal}.`)
-      return { answer }
-    } catch (error) {
-      // A proxy may refuse by hanging up. Once a route has worked, the caller decides about a retry.
-      const isProxyHangUp = isRouteUntried && (route.kind === 'forward' || hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
-      if (signal.aborted || !(error instanceof RouteClosedError || isProxyHangUp)) {
-        possibleRefusalResponse?.discard()
-        throw error
+      if ('reason' in proxy || (failure && !failure.refusesForwarding)) continue
+      const attempt = { ...proxy, kind, destination, isUntried: kind !== workingKind, signal }
+      const result = await sendThroughProxy(attempt, send)
+      if ('answer' in result) {
+        workingRoutes.set(server, kind)
+        return result.answer
       }
-      isProxySilent ||= proxyWatchdog?.signal.aborted === true
-      if (route.kind === 'direct') directConnectError = error instanceof Error ? error.cause : undefined
-      else if (error instanceof RouteClosedError) refusal ??= error.message
-      else
-        refusal ??= describeRouteFailure(route, isProxySilent ? 'no answer in time' : (errorCode(error) ?? 'no answer'))
-    } finally {
-      proxyWatchdog?.stop()
+      if (result.loginRemedy && kind === workingKind) workingRoutes.delete(server)
+      if (result.loginRemedy || !failure) failure = result
     }
+  } finally {
+    endTrial?.()
   }
-  const connectionError = new OutboundConnectionError(refusal ?? 'the proxy failed', directConnectError)
-  if (possibleRefusalResponse) return { answer: possibleRefusalResponse, doubt: connectionError }
-  throw connectionError
+  throw new OutboundConnectionError(failure ?? { reason: 'the proxy failed' }, directCode, workingKind === 'direct')
+}
+
+async function openProxy(
+  { name, value }: ProxyVariable,
+  { env, readLogin }: ProxyEnvironmentOptions,
+): Promise<{ readonly proxyUrl: URL; readonly login: ProxyLogin | undefined } | ProxyFailure> {
+  const proxyUrl = parseProxyUrl(value)
+  if (!proxyUrl) return { reason: `the proxy's address in ${name} is not an http or https URL` }
+  const { logins } = getMemory(env)
+  const urlLogin = getUrlLogin(proxyUrl) ?? ''
+  const login =
+    logins.get(urlLogin) ??
+    (urlLogin
+      ? Promise.resolve(new ProxyLogin(new Secret(urlLogin), name))
+      : readLogin?.().then(secret => new ProxyLogin(secret, 'proxy.login')))
+  if (login) logins.set(urlLogin, login)
+  try {
+    return { proxyUrl, login: await login }
+  } catch (error) {
+    const reason = `the proxy ${proxyUrl.host} was not asked, since ${errorMessage(error).replace(/\.$/, '')}`
+    return { reason, loginRemedy: 'correct proxy.login in the cluster file' }
+  }
 }
 
 /** Returns the host and port of the proxy through which requests go, or undefined if they go directly. */
-export function findProxyInUse(
-  destination: OutboundDestination,
-  proxyOptions: ProxyEnvironmentOptions,
-): string | undefined {
-  const proxyEnvValue = findProxy(destination, proxyOptions.env)
-  const lastWorkedDirect = workingRoutes.get(proxyOptions)?.get(serverKey(destination)) === 'direct'
-  return proxyEnvValue === undefined || lastWorkedDirect ? undefined : parseProxy(proxyEnvValue)?.host
+export function findProxyInUse(destination: OutboundDestination, { env }: ProxyEnvironmentOptions): string | undefined {
+  const variable = findProxy(destination, env)
+  const lastWorkedDirect = getMemory(env).workingRoutes.get(serverKey(destination)) === 'direct'
+  return variable === undefined || lastWorkedDirect ? undefined : parseProxyUrl(variable.value)?.host
 }
-
-function parseProxy(proxyEnvValue: string): URL | undefined {
-  const proxyUrl = URL.parse(proxyEnvValue.includes('://') ? proxyEnvValue : `http://${proxyEnvValue}`)
-  return proxyUrl && /^https?:$/.test(proxyUrl.protocol) ? proxyUrl : undefined
-}
-
-/** Most proxies allow CONNECT only to port 443, so plain HTTP is forwarded. Some do nothing but CONNECT. */
-function listRoutes(
-  { isTls }: OutboundDestination,
-  proxyUrl: URL | undefined,
-  preferredKind: OutboundRoute['kind'] | undefined,
-): readonly OutboundRoute[] {
-  const proxyRouteKinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
-  const routes = [...(proxyUrl ? proxyRouteKinds.map(routeKind => ({ kind: routeKind, proxy: proxyUrl })) : []), direct]
-  return routes.toSorted((a, b) => Number(b.kind === preferredKind) - Number(a.kind === preferredKind))
-}
-
-/** A login page, a method that is not allowed, and a server that the proxy can't reach. */
-const forwardingRefusals: ReadonlySet<number> = new Set([302, 303, 307, 400, 405, 501, 502, 503, 504, 511])
-
-/**
- * Describes an answer that is, or may be, the proxy's refusal. A proxy that inspects tunnels can answer in them, too.
- * `mayBeFinal` is true if it could also be the server's last word.
- */
-function findRefusal(
-  { status, headers, isFromServer }: OutboundAnswer,
-  { proxy, kind }: Exclude<OutboundRoute, typeof direct>,
-  isUntried: boolean,
-): { readonly reason: string; readonly mayBeFinal: boolean } | undefined {
-  if (status === 407 || 'x-squid-error' in headers)
-    return { reason: describeProxyStatus(proxy, status), mayBeFinal: false }
-  // Some S3 servers send a bare 404 for each missing key, so that is suspect only on a new route.
-  const isForwardingRefused = kind === 'forward' && (forwardingRefusals.has(status) || (status === 404 && isUntried))
-  if (isFromServer || !(status === 403 || isForwardingRefused)) return undefined
-  return { reason: `the proxy ${proxy.host}, or the server behind it, answered ${status}`, mayBeFinal: status < 502 }
-}
-
-/**
- * Aborts a forwarded request that gets no answer while the server can be reached directly. A proxy can take minutes to
- * admit that it has no route.
- */
-function watchForSilence(destination: OutboundDestination): { readonly signal: AbortSignal; stop(): void } {
-  const abortController = new AbortController()
-  let isStopped = false
-  const directProbeTimer = setTimeout(async () => {
-    const directProbeSocket = await connectOnRoute(destination, direct).catch(() => undefined)
-    directProbeSocket?.destroy()
-    if (directProbeSocket && !isStopped) abortController.abort()
-  }, routeTimeoutMs)
-  return {
-    signal: abortController.signal,
-    stop() {
-      isStopped = true
-      clearTimeout(directProbeTimer)
-    },
-  }
-}
-
-const errorCode = (error: unknown): string | undefined =>
-  error instanceof Error && 'code' in error ? String(error.code) : undefined

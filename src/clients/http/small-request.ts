@@ -2,9 +2,11 @@
 import http from 'node:http'
 import https from 'node:https'
 import { OperationError } from '../../base/errors.ts'
-import { type OutboundAnswer, type OutboundResult, type ProxyEnvironmentOptions, sendOutbound } from './outbound.ts'
+import { type ProxyEnvironmentOptions, sendOutbound } from './outbound.ts'
 import { urlToDestination } from './proxy-variables.ts'
-import { addressRequest, basicAuthHeader, createRouteAgent } from './routes.ts'
+import { createRouteAgent } from './route-agent.ts'
+import { addressRequest, getUrlLogin, toBasicAuthorization } from './routes.ts'
+import type { OutboundAnswer } from './through-proxy.ts'
 
 export interface SmallRequest {
   readonly method: 'GET' | 'HEAD' | 'POST'
@@ -12,8 +14,6 @@ export interface SmallRequest {
   readonly timeoutMs: number
   /** A shorter limit for the beginning of the answer. */
   readonly answerTimeoutMs?: number
-  /** Recognizes an answer that can't be the proxy's refusal. */
-  readonly isFromServer: (responseHeaders: OutboundAnswer['headers']) => boolean
 }
 
 type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
@@ -24,19 +24,19 @@ type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
  */
 export function sendSmallRequest(
   url: URL,
-  { method, jsonBody, timeoutMs, answerTimeoutMs, isFromServer: provesServerAnswered }: SmallRequest,
+  { method, jsonBody, timeoutMs, answerTimeoutMs }: SmallRequest,
   proxyOptions: ProxyEnvironmentOptions,
-): Promise<OutboundResult<SmallAnswer>> {
-  const basicAuthValue = basicAuthHeader(url)
+): Promise<SmallAnswer> {
+  const login = getUrlLogin(url)
   const baseHeaders = {
     'user-agent': 'dcosctl',
     accept: '*/*',
-    ...(basicAuthValue && { authorization: basicAuthValue }),
+    ...(login && { authorization: toBasicAuthorization(login) }),
     ...(jsonBody && { 'content-type': 'application/json' }),
   }
-  return sendOutbound(urlToDestination(url), proxyOptions, AbortSignal.timeout(timeoutMs), (route, signal) => {
+  return sendOutbound(urlToDestination(url), proxyOptions, AbortSignal.timeout(timeoutMs), async (route, signal) => {
     const { path, routeHeaders } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
-    const httpAgent = createRouteAgent(url.protocol, route)
+    const httpAgent = await createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
       const httpModule = url.protocol === 'https:' ? https : http
       const clientRequest = httpModule
@@ -47,7 +47,6 @@ export function sendSmallRequest(
             response,
             status: response.statusCode ?? 0,
             headers: response.headers,
-            isFromServer: provesServerAnswered(response.headers),
             discard: () => void response.destroy(),
           }),
         )

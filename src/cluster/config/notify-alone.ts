@@ -8,7 +8,7 @@ import { type ClusterFile, clusterFileSchema } from './schema.ts'
 export const unknownClusterValue = 'unknown'
 
 /** Returns each recipient that is valid by itself, and as much as can be read of the cluster's name and id. */
-export function readNotifyAlone(fileText: string): Pick<ClusterFile, 'cluster' | 'notify'> {
+export function readNotifyAlone(fileText: string): Pick<ClusterFile, 'cluster' | 'notify' | 'proxy'> {
   const wholeFile = parseOrUndefined(fileText)
   const readSection = (key: string) => getChild(wholeFile ?? parseOrUndefined(cutSection(fileText, key)), key)
   const [cluster, notify] = [readSection('cluster'), readSection('notify')]
@@ -19,6 +19,7 @@ export function readNotifyAlone(fileText: string): Pick<ClusterFile, 'cluster' |
       name: name.safeParse(getChild(cluster, 'name')).data ?? unknownClusterValue,
       id: id.safeParse(getChild(cluster, 'id')).data ?? unknownClusterValue,
     },
+    proxy: clusterFileSchema.shape.proxy.safeParse(readSection('proxy')).data,
     notify: {
       webhook: webhook.safeParse(getChild(notify, 'webhook')).data,
       ping: ping.safeParse(getChild(notify, 'ping')).data,

@@ -170,16 +170,18 @@ export const clusterFileSchema = z.strictObject({
   }),
   masters: z.array(z.strictObject({ name, address: z.ipv4(), ...connectionFields })).min(1),
   nodes: z.record(z.ipv4(), z.strictObject({ name: name.optional(), ...connectionFields })).default({}),
-  ssh: z.strictObject({
-    user: z.string().min(1).optional(),
-    identities: z.array(z.string().min(1)).default([]),
-    knownHosts: z.array(z.string().min(1)).default([]),
-    config: z.string().min(1).default('~/.ssh/config'),
-    jump: connectionFields.jump,
-    sudo: z.boolean().optional(),
-    sudoPassword: secretSourceSchema.optional(),
-    connectWithin: durationSchema('20s'),
-  }),
+  ssh: z
+    .strictObject({
+      user: z.string().min(1).optional(),
+      identities: z.array(z.string().min(1)).default([]),
+      knownHosts: z.array(z.string().min(1)).default([]),
+      config: z.string().min(1).default('~/.ssh/config'),
+      jump: connectionFields.jump,
+      sudo: z.boolean().optional(),
+      sudoPassword: secretSourceSchema.optional(),
+      connectWithin: durationSchema('20s'),
+    })
+    .prefault({}),
   zookeeper: z
     .strictObject({
       sessionTimeout: durationSchema('30s'),
@@ -191,6 +193,8 @@ export const clusterFileSchema = z.strictObject({
   store: store.optional(),
   copies: z.record(name, store).optional(),
   restoreFrom: z.record(name, store).optional(),
+  /** `login` is USER:PASSWORD, for the proxy that the environment names. */
+  proxy: z.strictObject({ login: secretSourceSchema }).optional(),
   encryption: z
     .union([z.literal('none'), z.array(z.string().startsWith('age1', 'is not an age recipient')).min(1)])
     .optional(),
@@ -358,8 +362,6 @@ export const ensembleFileSchema = clusterFileSchema
 export const connectionStringFileSchema = clusterFileSchema
   .omit(dcosOnlyKeys)
   .extend({
-    /** For `via` and --kafka-brokers. */
-    ssh: clusterFileSchema.shape.ssh.prefault({}),
     kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
     connect: connectionStringSchema,
     via: z.record(z.string(), viaSchema).optional(),

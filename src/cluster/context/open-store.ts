@@ -56,7 +56,10 @@ export const openAccountSigningKeys = (
  * @param configKey the store's key in the cluster file
  * @throws DcosctlError USAGE if the cluster file has no store
  */
-export async function openStore({ store: settings }: Pick<ClusterFile, 'store'>, configKey = 'store'): Promise<Store> {
+export async function openStore(
+  { store: settings, proxy }: Pick<ClusterFile, 'store' | 'proxy'>,
+  configKey = 'store',
+): Promise<Store> {
   if (!settings) {
     throw usageError('The cluster file names no store.', ...storeSetupSuggestions)
   }
@@ -65,10 +68,12 @@ export async function openStore({ store: settings }: Pick<ClusterFile, 'store'>,
     return addWaitIndicator(createDirectoryStore(settings.directory))
   }
   const { createS3Store } = await import('../../store/s3.ts')
+  const { getProxyOptions } = await import('../config/proxy-options.ts')
   const { serverSide, ...s3Options } = settings.s3
   const s3StorePromise = createS3Store(
     { ...s3Options, configKey, ...(serverSide ? { serverSide: toServerSideEncryption(serverSide) } : {}) },
     () => new Date(),
+    getProxyOptions({ proxy }),
   )
   return addWaitIndicator(await withWaitIndicator('the bucket', s3Options.bucket, s3StorePromise))
 }

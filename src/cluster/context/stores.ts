@@ -38,7 +38,7 @@ export function getContextForStore<W extends BackupStoreContext>(ctx: W, storeNa
   const openMainStore = ctx.copy?.openMain ?? ctx.store
   if (storeName === mainStoreName) return { ...ctx, copy: undefined, store: openMainStore }
   assertStoreExists(ctx, storeName)
-  const openCopyStore = () => openStore({ store: ctx.file.copies?.[storeName] }, `copies.${storeName}`)
+  const openCopyStore = () => openStore({ ...ctx.file, store: ctx.file.copies?.[storeName] }, `copies.${storeName}`)
   return { ...ctx, copy: { name: storeName, openMain: openMainStore }, store: openCopyStore }
 }
 
@@ -46,7 +46,7 @@ export function getContextForStore<W extends BackupStoreContext>(ctx: W, storeNa
 export function getContextForOtherCluster<W extends BackupStoreContext>(ctx: W, clusterName: string): W {
   const { copies: _, restoreFrom: storeByCluster = {}, ...fileWithoutCopies } = ctx.file
   const openOtherStore = Object.hasOwn(storeByCluster, clusterName)
-    ? () => openStore({ store: storeByCluster[clusterName] }, `restoreFrom.${clusterName}`)
+    ? () => openStore({ ...ctx.file, store: storeByCluster[clusterName] }, `restoreFrom.${clusterName}`)
     : ctx.store
   return { ...ctx, file: { ...fileWithoutCopies, restoreFrom: storeByCluster }, copy: undefined, store: openOtherStore }
 }

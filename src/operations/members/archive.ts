@@ -5,8 +5,8 @@ import { createGunzip } from 'node:zlib'
 import { errorMessage, OperationError, refusedError } from '../../base/errors.ts'
 import { readSmallFileBytes } from '../../base/files/small-file.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { defaultProxyEnvironmentOptions } from '../../clients/http/outbound.ts'
 import { sendSmallRequest } from '../../clients/http/small-request.ts'
+import { getProxyOptions } from '../../cluster/config/proxy-options.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import { type ContextWithCache, getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ContextWithClusterFile } from '../../cluster/context/cluster-kind.ts'
@@ -100,9 +100,12 @@ async function download({ file: clusterFile }: ContextWithClusterFile, startUrl:
       const [loginUser = '', password = ''] = loginSecret.reveal().split(/:(.*)/s, 2)
       Object.assign(requestUrl, { username: encodeURIComponent(loginUser), password: encodeURIComponent(password) })
     }
-    const requestOptions = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
-    const pending = sendSmallRequest(requestUrl, { ...requestOptions, answerTimeoutMs }, defaultProxyEnvironmentOptions)
-    const { status, response, discard } = (await pending).answer
+    const requestOptions = { method: 'GET', timeoutMs: downloadTimeoutMs, answerTimeoutMs } as const
+    const { status, response, discard } = await sendSmallRequest(
+      requestUrl,
+      requestOptions,
+      getProxyOptions(clusterFile),
+    )
     if (status === 200) return readBody(response)
     discard()
     const { location: redirectTarget } = response.headers

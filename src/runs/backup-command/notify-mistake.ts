@@ -15,7 +15,7 @@ export async function notifyOfClusterFileMistake(
   environment: NodeJS.ProcessEnv,
   warn: (warning: string) => void,
 ): Promise<void> {
-  const { cluster, notify } = readNotifyAlone(error.getFileText())
+  const { cluster, notify, proxy } = readNotifyAlone(error.getFileText())
   const now = new Date()
   const [at, { code, exitCode: exit, message: what, next }] = [now.toISOString(), error]
   const recordPath = getLastBackupRecordPath(environment, cluster.name)
@@ -44,7 +44,7 @@ export async function notifyOfClusterFileMistake(
     next,
     newest: undefined,
   }
-  const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy }
+  const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy, proxy }
   const deliveries = await sendNotifications(notify, notice, before?.lastSuccess ?? undefined, deliveryOptions)
   for (const { to, trouble } of deliveries)
     if (trouble !== undefined) warn(`Warning: ${to} could not be notified: ${trouble}.`)

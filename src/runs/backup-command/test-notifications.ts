@@ -12,11 +12,15 @@ import { type NotificationDeliveryResult, sendTestNotifications } from '../notif
  * @throws DcosctlError USAGE if the cluster file lists nobody
  */
 export async function testConfiguredNotifications(
-  { notify, cluster }: ClusterFile,
+  { notify, cluster, proxy }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly NotificationDeliveryResult[]> {
   const testNotice = { cluster, host: hostname(), started: new Date().toISOString() }
-  const deliveries = await sendTestNotifications(notify, testNotice, { environment, retryPolicy: defaultRetryPolicy })
+  const deliveries = await sendTestNotifications(notify, testNotice, {
+    environment,
+    retryPolicy: defaultRetryPolicy,
+    proxy,
+  })
   if (deliveries.length > 0) return deliveries
   throw usageError(
     'The cluster file has no `notify` section.',

@@ -39,11 +39,14 @@ export async function assertCanRunUnattended(
 
 /** A successful backup does not use these addresses, so nobody would learn that they are broken before a backup fails. */
 export async function findUnreadableFailureAddresses(
-  { notify }: ClusterFile,
+  { notify, proxy }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly string[]> {
-  const sourceByKey = getNotificationUrlSources(notify)
-  const troubles = ['notify.webhook.url', 'notify.ping.failure'].map(async key => {
+  const sourceByKey: ReturnType<typeof getNotificationUrlSources> = {
+    ...getNotificationUrlSources(notify),
+    'proxy.login': notify.webhook && proxy?.login,
+  }
+  const troubles = ['notify.webhook.url', 'notify.ping.failure', 'proxy.login'].map(async key => {
     const source = sourceByKey[key]
     return source && isSecretSource(source) ? readSecret(key, source, environment).then(() => [], errorMessage) : []
   })
@@ -82,11 +85,17 @@ function explainNoUsableKey({ identities }: SshTarget): string | undefined {
   return unusableKeyReasons.join('; ')
 }
 
-function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
+function secretsOf({
+  ssh,
+  zookeeper,
+  notify,
+  proxy,
+}: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
   const secretByConfigKey = {
     'ssh.sudoPassword': ssh.sudoPassword,
     ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
+    'proxy.login': proxy?.login,
   }
   return Object.entries(secretByConfigKey).flatMap(([configKey, secretSource]) =>
     secretSource && isSecretSource(secretSource) ? [[configKey, secretSource]] : [],

@@ -43,37 +43,30 @@ export async function sendHttpNotification(
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
-    const sendOnce = () => requestOnce(url, notification, timeoutMs, proxyOptions)
+    const sendOnce = async () =>
+      readAnswer((await sendSmallRequest(url, { ...notification, timeoutMs }, proxyOptions)).response)
     const responsePromise = runAndLogOperation(operationLogEntry, sendOnce, ({ status }) => String(status))
-    const { trouble, retryAfterMs } = await responsePromise.then(classifyAnswer, error => ({
-      trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), proxyOptions)),
-      retryAfterMs: 0,
-    }))
+    const findProxy = () => findProxyInUse(urlToDestination(url), proxyOptions)
+    const { trouble, retryAfterMs } = await responsePromise.then(
+      answer => mentionProxy(classifyAnswer(answer), answer.status >= 300 ? findProxy() : undefined),
+      (error: unknown): Verdict =>
+        error instanceof OutboundConnectionError
+          ? { trouble: `${error.message}; ${error.loginRemedy ?? checkProxy}`, ...(error.code && { retryAfterMs: 0 }) }
+          : mentionProxy({ trouble: describeFailure(error, timeoutMs), retryAfterMs: 0 }, findProxy()),
+    )
     if (retryAfterMs === undefined || retryDelayMs === undefined) return trouble
     await pause(Math.max(retryDelayMs, retryAfterMs))
   }
   return undefined
 }
 
-async function requestOnce(
-  url: URL,
-  notification: HttpNotification,
-  timeoutMs: number,
-  proxyOptions: ProxyEnvironmentOptions,
-): Promise<NotificationAnswer> {
-  const isFromServer = (responseHeaders: object) => 'retry-after' in responseHeaders
-  const { answer, doubt } = await sendSmallRequest(url, { ...notification, timeoutMs, isFromServer }, proxyOptions)
-  if (!doubt) return readAnswer(answer.response)
-  answer.discard()
-  throw doubt
-}
-
 const checkProxy = 'check the proxy and NO_PROXY'
 
+const mentionProxy = (verdict: Verdict, proxyInUse: string | undefined): Verdict =>
+  proxyInUse ? { ...verdict, trouble: `${verdict.trouble} through the proxy ${proxyInUse}; ${checkProxy}` } : verdict
+
 /** Describes a failed request by its error code alone, because the messages of Node.js contain parts of the URL. */
-function describeFailure(error: unknown, timeoutMs: number, proxyInUse?: string): string {
-  if (error instanceof OutboundConnectionError) return `${error.message}; ${checkProxy}`
-  if (proxyInUse) return `${describeFailure(error, timeoutMs)} through the proxy ${proxyInUse}; ${checkProxy}`
+function describeFailure(error: unknown, timeoutMs: number): string {
   if (!(error instanceof Error)) return 'it could not be reached'
   if (error.name === 'AbortError') return `no answer within ${timeoutMs / 1000} s`
   return `it could not be reached (${'code' in error ? error.code : error.name})`

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { getProxyOptions } from '../../cluster/config/proxy-options.ts'
 import type { ClusterFile, SecretSource, UrlOrSecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import {
@@ -30,6 +31,7 @@ export interface NotificationDeliveryResult {
 export interface NotificationOptions {
   readonly environment: NodeJS.ProcessEnv
   readonly retryPolicy: RetryPolicy
+  readonly proxy?: ClusterFile['proxy']
 }
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
@@ -128,14 +130,15 @@ async function deliver(
   recipientLabel: string,
   configKey: string,
   urlOrSecretSource: UrlOrSecretSource,
-  { environment, retryPolicy }: NotificationOptions,
+  { environment, retryPolicy, proxy }: NotificationOptions,
   buildRequest: (secretUrl: Secret) => HttpNotification,
 ): Promise<NotificationDeliveryResult> {
   try {
     const secretUrl = isSecretSource(urlOrSecretSource)
       ? await readSecret(`The address ${configKey}`, urlOrSecretSource, environment)
       : new Secret(urlOrSecretSource)
-    return { to: recipientLabel, trouble: await sendHttpNotification(buildRequest(secretUrl), retryPolicy) }
+    const trouble = await sendHttpNotification(buildRequest(secretUrl), retryPolicy, getProxyOptions({ proxy }))
+    return { to: recipientLabel, trouble }
   } catch (error) {
     return { to: recipientLabel, trouble: errorMessage(error) }
   }

@@ -5,7 +5,6 @@ import type { ClusterContext } from '../../../src/cluster/context/cluster-contex
 import { detectOptionalMasterComponentsScript } from '../../../src/cluster/dcos/components.ts'
 import { discoverCluster } from '../../../src/cluster/discovery/discover.ts'
 import { listTopLevelSteps } from '../../../src/plan/types.ts'
-import { s3Error } from '../../../src/store/s3-errors.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 const masters = ['m1', 'm2', 'm3']
@@ -61,14 +60,4 @@ test('a master that does not say what it has is assumed to have everything', asy
   }
 
   expect((await planOf(fake.ctx)).kinds).toEqual(expect.arrayContaining(['etcd', 'iam-database']))
-})
-
-test("a role that STS refuses is not blamed on the bucket's rights", () => {
-  const refusal = Object.assign(new Error('Not authorized'), {
-    name: 'AccessDenied',
-    $metadata: { httpStatusCode: 403 },
-  })
-  const context = { where: 's3://b', bucket: 'b', endpoint: undefined, accessKeyId: undefined }
-
-  expect(s3Error(context, "can't list", refusal).remedy).toContain('trust policy')
 })

@@ -26,7 +26,6 @@ test.for([
   ['InvalidAccessKeyId', 'a', { AWS_ACCESS_KEY_ID: 'a' }, 'correct AWS_ACCESS_KEY_ID'],
   ['ExpiredToken', 'a', {}, 'renew them in ~/.aws'],
   ['AccessDenied', 'a', {}, 'copies.far.s3.profile'],
-  ['AccessDenied', undefined, {}, 'role_arn in ~/.aws/config'],
 ] as const)('%s with key %s and %j names no variable that is not set', ([name, accessKeyId, env, advice]) => {
   onTestFinished(() => void vi.unstubAllEnvs())
   for (const variable of Object.keys(process.env)) if (variable.startsWith('AWS_')) vi.stubEnv(variable, undefined)

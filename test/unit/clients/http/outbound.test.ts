@@ -3,19 +3,21 @@
 import { execFileSync } from 'node:child_process'
 import { createServer } from 'node:http'
 import tls from 'node:tls'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Secret } from '../../../../src/base/secret.ts'
 import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
 import { bytesToStream, measureStream } from '../../../../src/store/bytes.ts'
 import { createS3Store } from '../../../../src/store/s3.ts'
+import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { addressOf, doubleStore } from '../../store/double-store.ts'
 import { portOf, relay, resolvable } from './company-network.ts'
 
 /** It wants a login, and then answers CONNECT with this status. It forwards nothing. For it, every name leads to this machine. */
-async function fakeProxy(status: number): Promise<string> {
+async function fakeProxy(status: number, refused: unknown[] = []): Promise<string> {
   const server = createServer((_, answer) => answer.writeHead(405).end()).on('connect', ({ url, headers }, socket) => {
     const answer = headers['proxy-authorization'] === `Basic ${btoa('ops:se@me')}` ? status : 407
+    if (answer === 407) refused.push(url)
     socket.on('error', () => {}).write(`HTTP/1.1 ${answer} so\r\n\r\n`)
     if (answer === 200) relay(socket, `http://${url}`)
   })
@@ -25,6 +27,7 @@ async function fakeProxy(status: number): Promise<string> {
 /** A bucket at https://s3.corp.test. */
 async function bucket({
   environment = {},
+  readLogin = undefined as (() => Promise<Secret>) | undefined,
   certified = ['s3.corp.test'],
   pathStyle = undefined as boolean | undefined,
 }) {
@@ -39,7 +42,11 @@ async function bucket({
   const credentials = { accessKeyId: double.accessKey, secretAccessKey: new Secret(double.secretKey) }
   const options = { ...addressOf(double).options, endpoint: `https://s3.corp.test:${port}`, pathStyle, credentials }
   const warnings = new Set<string>()
-  const store = await createS3Store(options, () => new Date(), { env: environment, warn: line => warnings.add(line) })
+  const store = await createS3Store(options, () => new Date(), {
+    env: environment,
+    readLogin,
+    warn: line => warnings.add(line),
+  })
   return { double, store, warnings }
 }
 
@@ -72,16 +79,67 @@ describe('a bucket', unless(notInstalled(['openssl'])), () => {
     await store.check()
 
     expect([...warnings]).toEqual([
-      expect.stringContaining('pathStyle: true'),
       expect.stringMatching(/^Add s3.corp.test to NO_PROXY: .* the proxy 127.0.0.1:\d+ answered 403\.$/),
+      expect.stringContaining('pathStyle: true'),
     ])
   })
 
   test('that no way reaches names both reasons', async () => {
     resolvable()
-    const { store } = await bucket({ environment: { HTTPS_PROXY: (await fakeProxy(200)).replace('se%40', 'x') } })
+    const { store } = await bucket({ environment: { HTTPS_PROXY: await fakeProxy(403) } })
 
-    await expect(store.check()).rejects.toThrow(/the proxy 127.0.0.1:\d+ answered 407 .* without it: ENOTFOUND/)
+    await expect(store.check()).rejects.toThrow(/the proxy 127.0.0.1:\d+ answered 403; without it: ENOTFOUND/)
+  })
+
+  test.for([
+    ['HTTPS_PROXY', 'ops:old@'],
+    ['proxy.login', ''],
+  ])('a refused login in %s is sent once, whatever else the command sends', async ([source, login = '']) => {
+    resolvable()
+    const refused: unknown[] = []
+    const env = { HTTPS_PROXY: (await fakeProxy(200, refused)).replace(/.*@/, login) }
+    const readLogin = async () => new Secret('ops:old')
+    const { store } = await bucket({ environment: env, readLogin, pathStyle: true })
+    const notify = () =>
+      sendHttpNotification(
+        { url: new Secret('https://chat.corp.test/hook'), method: 'GET' },
+        { timeoutMs: hangLimitMs, retryDelaysMs: [0, 0] },
+        { env, readLogin, warn() {} },
+      )
+    const read = () => store.get('key').catch(({ message, remedy }) => `${message}; ${remedy}`)
+
+    const troubles = [...(await Promise.all([read(), read(), notify(), read(), notify()])), await read()]
+
+    expect(refused).toHaveLength(1)
+    for (const trouble of troubles) {
+      expect(trouble).toContain(`refuses the login of ops in ${source}; without it: ENOTFOUND`)
+      expect(trouble).toContain(`correct the login in ${source}`)
+      expect(trouble).not.toContain('old')
+    }
+  })
+
+  test('takes the login of the cluster file, and reads it once', async () => {
+    resolvable()
+    const readLogin = vi.fn(async () => new Secret('ops:se@me'))
+    const environment = { HTTPS_PROXY: (await fakeProxy(200)).replace(/.*@/, '') }
+    const { store, warnings } = await bucket({ environment, readLogin, pathStyle: true })
+
+    expect([...(await Promise.all([store.check(), store.check()])).flat(), ...warnings]).toEqual([])
+    expect(readLogin).toHaveBeenCalledOnce()
+  })
+
+  test.for([
+    [undefined, 'answered 407 (it wants a login)'],
+    [() => Promise.reject(new Error("proxy.login can't be read.")), "was not asked, since proxy.login can't be read;"],
+  ] as const)('without a login for the proxy, the advice names proxy.login', async ([readLogin, reason]) => {
+    resolvable()
+    const environment = { HTTPS_PROXY: (await fakeProxy(200)).replace(/.*@/, '') }
+    const { store } = await bucket({ environment, readLogin, pathStyle: true })
+
+    await expect(store.check()).rejects.toMatchObject({
+      message: expect.stringContaining(reason),
+      remedy: expect.stringContaining('proxy.login'),
+    })
   })
 
   test('is in the host name wherever that works', async () => {

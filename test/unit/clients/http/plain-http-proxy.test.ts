@@ -81,6 +81,24 @@ describe('behind Squid, which allows CONNECT only to port 443', unless(squidUnav
     expect((await ping('members.corp.test', squid.address)).trouble).toMatch(/answered 407 \(it wants a login\)/)
   })
 
+  test('a login that it refuses is sent once', async () => {
+    resolvable()
+    const { outbound } = behind(`guest:secret@${squid.address}`)
+    const notify = (path: string) =>
+      sendHttpNotification(
+        { url: new Secret(`http://members.corp.test:9/${path}`), method: 'GET' },
+        { timeoutMs: hangLimitMs, retryDelaysMs: [0] },
+        outbound,
+      )
+
+    const troubles = await Promise.all([notify('once'), notify('once'), notify('once')])
+
+    expect(troubles).toEqual(Array(3).fill(expect.stringContaining('refuses the login of guest in HTTP_PROXY')))
+    await expect
+      .poll(() => squid.requests().filter(line => line.endsWith('/once')), { timeout: hangLimitMs })
+      .toEqual(['GET 407 http://members.corp.test:9/once'])
+  })
+
   test('a ping that it refuses is sent directly, once', async () => {
     resolvable('inside.corp.test')
 
@@ -144,7 +162,6 @@ describe('behind Squid, which allows CONNECT only to port 443', unless(squidUnav
 })
 
 const page = '<html>blocked</html>'
-const blockPage: RequestListener = (_, answer) => answer.writeHead(403, { 'content-type': 'text/html' }).end(page)
 
 /** It accepts CONNECT, and then answers in the tunnel with a page of its own. */
 async function filteringProxy(onForward: RequestListener): Promise<string> {
@@ -159,9 +176,7 @@ async function filteringProxy(onForward: RequestListener): Promise<string> {
 
 describe('behind a proxy that answers in place of the server', () => {
   test.each<[string, RequestListener]>([
-    ['shows a page', blockPage],
-    ['leads to a login', (_, answer) => answer.writeHead(302, { location: '/login' }).end()],
-    ['knows no such page', (_, answer) => answer.writeHead(404).end()],
+    ['has no way to it', (_, answer) => answer.writeHead(502).end(page)],
     ['hangs up', ({ socket }) => socket.destroy()],
     ['stays silent', () => {}],
   ])('a bucket is reached directly if the proxy %s', async (_, onForward) => {
@@ -173,7 +188,7 @@ describe('behind a proxy that answers in place of the server', () => {
 
   test('a bucket is reached directly if the proxy hangs up in its tunnel', async () => {
     resolvable('s3.corp.test')
-    const proxy = createServer(blockPage).on('connect', (_, socket) => {
+    const proxy = createServer((_, answer) => answer.writeHead(405).end()).on('connect', (_, socket) => {
       socket.once('data', () => socket.destroy()).write('HTTP/1.1 200 Connection established\r\n\r\n')
     })
     const { store, warnings } = await bucket('s3.corp.test', `127.0.0.1:${await portOf(proxy)}`)
@@ -197,23 +212,27 @@ describe('behind a proxy that answers in place of the server', () => {
     expect([...(await store.check()), ...warnings]).toEqual([])
   })
 
-  test('without a direct route, the errors name the proxy and NO_PROXY', async () => {
-    resolvable()
-    const proxy = await filteringProxy(blockPage)
+  test.for([302, 403, 404])('its %i counts as the answer, and the errors name the proxy and NO_PROXY', async status => {
+    resolvable('s3.corp.test', 'chat.corp.test')
+    const proxy = await filteringProxy((_, answer) => answer.writeHead(status).end(page))
     const { store } = await bucket('s3.corp.test', proxy)
 
     await expect(store.check()).rejects.toMatchObject({
-      message: expect.stringContaining(`the proxy ${proxy}`),
+      message: expect.stringContaining(`through the proxy ${proxy}`),
       remedy: expect.stringMatching(/^have the proxy allow s3.corp.test, or add that to NO_PROXY/),
     })
-    expect((await ping('chat.corp.test', proxy)).trouble).toMatch(new RegExp(`the proxy ${proxy}.* 403.*NO_PROXY`))
+    expect(await ping('chat.corp.test', proxy)).toMatchObject({
+      trouble: expect.stringMatching(new RegExp(`${status}.* through the proxy ${proxy}.*NO_PROXY`)),
+      received: [],
+    })
   })
 
-  test('a server that refuses a ping on the direct route too is to blame itself', async () => {
+  test('a server that fails on the direct route too is no reason to avoid the proxy', async () => {
     resolvable('chat.corp.test')
+    const proxy = await filteringProxy((_, answer) => answer.writeHead(503).end())
 
-    const result = await ping('chat.corp.test', await filteringProxy(blockPage), { status: 403 })
+    const result = await ping('chat.corp.test', proxy, { status: 503 })
 
-    expect(result).toMatchObject({ trouble: 'it answered 403', warnings: [] })
+    expect(result).toMatchObject({ trouble: expect.stringMatching(/^it answered 503/), warnings: [] })
   })
 })

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest'
 import { findProxy, urlToDestination } from '../../../../src/clients/http/proxy-variables.ts'
 import fc from '../../../utils/fast-check.ts'
 
-const proxyOf = (url: string, environment: NodeJS.ProcessEnv) => findProxy(urlToDestination(new URL(url)), environment)
+const proxyOf = (url: string, environment: NodeJS.ProcessEnv) =>
+  findProxy(urlToDestination(new URL(url)), environment)?.value
 
 test.for([
   ['s3.corp.test', 'corp.test', true],

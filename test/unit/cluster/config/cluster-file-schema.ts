@@ -118,6 +118,8 @@ const descriptions: Readonly<Record<string, string>> = {
   'upgrade.archiveServer': 'Ensembles: a server with archives of ZooKeeper that wants a login.',
   'upgrade.archiveServer.url': 'Its URL. No other server gets the login.',
   'upgrade.archiveServer.login': 'Where user:password is read from.',
+  proxy: 'The proxy in HTTPS_PROXY and HTTP_PROXY.',
+  'proxy.login': 'Where user:password is read from.',
   schedule: 'Defaults for the options of `dcosctl backup schedule`.',
   'schedule.cron': "When to back up, as a cron expression such as '0 4 * * *'.",
   'schedule.system': 'What starts the backup. Default: cron if /etc/cron.d exists.',
@@ -197,11 +199,7 @@ export function clusterFileJsonSchema(): object {
   describeKeys(schema, [])
   return {
     ...schema,
-    oneOf: [
-      { required: ['masters', 'ssh'] },
-      { required: ['kind', 'members', 'ssh'] },
-      { required: ['kind', 'connect'] },
-    ],
+    oneOf: [{ required: ['masters'] }, { required: ['kind', 'members'] }, { required: ['kind', 'connect'] }],
   }
 }
 

@@ -25,6 +25,13 @@ function findingsOf(text: string): readonly ConfigProblem[] {
   return 'findings' in parsed ? parsed.findings : []
 }
 
+test('a file needs no ssh section', () => {
+  const withSsh = (section: string) => parseClusterFile(good.replace(/^ssh:.*\n/m, section))
+
+  expect(withSsh('')).toHaveProperty('file.ssh.connectWithin', '20s')
+  expect(withSsh('')).toEqual(withSsh('ssh: {}\n'))
+})
+
 test('a small file is whole, with every default filled in', () => {
   const parsed = parseClusterFile(good)
   if (!('file' in parsed)) throw new Error(JSON.stringify(parsed.findings))
@@ -80,7 +87,7 @@ stoer: { directory: /backups }
   })
 
   test.each([
-    [good.replace(/^ssh:.*\n/m, ''), 'ssh', 'is missing'],
+    [good.replace(/^cluster:.*\n/m, ''), 'cluster', 'is missing'],
     [good.replace('user: core', 'user: 7'), 'ssh.user', 'must be text; put it in quotes'],
     [good.replace(/^masters:\n(.*\n){3}/m, 'masters: m1\n'), 'masters', 'must be a list'],
     [

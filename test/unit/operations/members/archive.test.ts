@@ -100,14 +100,14 @@ test('a server that says nothing is given up, and one that sends slowly is not',
   const get = (path: string, answerTimeoutMs: number) =>
     sendSmallRequest(
       new URL(path, url),
-      { method: 'GET', timeoutMs: 60_000, answerTimeoutMs, isFromServer: () => true },
+      { method: 'GET', timeoutMs: 60_000, answerTimeoutMs },
       { env: {}, warn: () => {} },
     )
 
   await expect(get('/silent', 10)).rejects.toThrow('no answer within 0.01 s')
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
-  const { response } = (await get('/slow', 10)).answer
+  const { response } = await get('/slow', 10)
   vi.advanceTimersByTime(100)
   expect(response.socket.destroyed).toBe(false)
   response.destroy()
