@@ -20,7 +20,7 @@ A node whose command fails is not rebooted. The run then pauses, and \`dcosctl r
 ${runExitCodesHelp}`
   static override examples = [
     "<%= config.bin %> node maintain --agents --command 'yum -y update' --reboot if-needed --plan",
-    "<%= config.bin %> node maintain --masters --reboot always --until 05:00 --reason 'new kernel'",
+    "<%= config.bin %> node maintain --masters --reboot always --until 05:00Z --reason 'new kernel'",
   ]
   static override strict = false
   static override args = {

@@ -103,11 +103,9 @@ export abstract class BaseCommand extends Command {
       )
     // Not in the flag's own parser, whose errors oclif rewords.
     if (this.ctor.flags?.until === windowFlag.until && typeof until === 'string') {
-      const { ambiguousMinutes, findRangeWarning, parseWindowEnd } = await import('./window.ts')
+      const { ambiguousMinutes, parseWindowEnd } = await import('./window.ts')
       const doubtMinutes = id.startsWith('run:') ? ambiguousMinutes.continuedRun : ambiguousMinutes.newRun
       Object.assign(parseResult.flags, { until: parseWindowEnd(until, Date.now(), doubtMinutes) })
-      const warning = findRangeWarning(until)
-      if (warning && parseResult.flags.progress !== 'jsonl') this.printNote(warning)
     }
     setSuggestedConfig(typeof clusterFilePath === 'string' ? clusterFilePath : undefined)
     if (this.#reportsLongWaits(parseResult.flags))

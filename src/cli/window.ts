@@ -33,24 +33,26 @@ function fromZone(wallMs: number, timeZone: string): number {
 }
 
 /**
- * Returns the time in ISO 8601, or `none`. A time without a zone is UTC, and one without a date is the next such time.
+ * Returns the time in ISO 8601, or `none`. Only a host in UTC needs no zone. Without a date, it is the next such time.
  * @throws DcosctlError USAGE
  */
 export function parseWindowEnd(value: string, nowMs: number, doubtMinutes: number = ambiguousMinutes.newRun): string {
   if (value === 'none') return value
-  const [, dateText, timeText = '', offset = 'Z', zone] = untilPattern.exec(value) ?? []
+  const [, dateText, timeText = '', offset, zone] = untilPattern.exec(value) ?? []
   const time = timeText.replace(/^\d:/, '0$&')
   const toMs = (date: string): number => {
-    const ms = parseIsoTime(`${date}T${time}${offset}`)
+    const ms = parseIsoTime(`${date}T${time}${offset ?? 'Z'}`)
     return zone === undefined || Number.isNaN(ms) ? ms : fromZone(ms, zone)
   }
   const nearDates = [-2, -1, 0, 1, 2].map(days => new Date(nowMs + days * dayMs).toISOString().slice(0, 10))
   const dates = dateText === undefined ? nearDates : [dateText]
   if (dates.map(toMs).some(Number.isNaN))
     throw usageError(
-      `--until takes a time such as 05:00, '05:00 Europe/Berlin', 05:00+01:00 or 2027-01-31T05:00, not ${value}.`,
+      `--until takes a time such as 05:00Z, '05:00 Europe/Berlin', 05:00+01:00 or 2027-01-31T05:00Z, not ${value}.`,
     )
   const nextDate = dates.find(date => toMs(date) > nowMs)
+  const hasZone = (offset ?? zone) !== undefined || /(Z|UTC)$/.test(value)
+  assertHasOneMeaning(value, hasZone, nextDate === undefined ? nowMs : toMs(nextDate))
   if (nextDate === undefined) throw usageError(`--until ${value} has passed: it is ${formatUtcMinute(nowMs)}.`)
   if (dates.some(date => toMs(date) <= nowMs && nowMs - toMs(date) <= doubtMinutes * minuteMs))
     throw usageError(
@@ -61,10 +63,28 @@ export function parseWindowEnd(value: string, nowMs: number, doubtMinutes: numbe
   return new Date(toMs(nextDate)).toISOString()
 }
 
-/** Returns a warning for a value that looks like the start and the end of a window. */
-export function findRangeWarning(value: string): string | undefined {
-  const [, time, offset] = /^(\d?\d:\d\d)(-\d\d:\d\d)$/.exec(value) ?? []
-  return time && `Warning: --until ${value} is no range. It means ${time} in the zone UTC${offset}.`
+/** Refuses a value that has two likely meanings. */
+function assertHasOneMeaning(value: string, hasZone: boolean, endMs: number): void {
+  const [, start, end] = /^(\d?\d:\d\d) ?-(\d\d:\d\d)$/.exec(value) ?? []
+  if (start && end)
+    throw usageError(
+      `--until ${value} could be a range, or a time in the zone UTC-${end}.`,
+      suggest`for the end of that range:  --until ${`${end} ${getHostZone(endMs)}`}`,
+      suggest`for the time in that zone:  --until ${`${start}-${end.replace(':', '')}`}`,
+    )
+  if (hasZone || new Date(endMs).getTimezoneOffset() === 0) return
+  throw usageError(
+    `--until ${value} has no time zone, and this host is not in UTC.`,
+    suggest`for the time on this host:  --until ${`${value} ${getHostZone(endMs)}`}`,
+    suggest`for UTC:  --until ${`${value}Z`}`,
+  )
+}
+
+/** Returns this host's zone in a form that `--until` takes. */
+function getHostZone(atMs: number): string {
+  const { timeZone = '' } = new Intl.DateTimeFormat().resolvedOptions()
+  if (timeZone === 'UTC' || timeZone.includes('/')) return timeZone
+  return /GMT([+-]\d{4})/.exec(new Date(atMs).toString())?.[1] ?? 'UTC'
 }
 
 export function describeWindowEnd(windowEndIso: string): string {

@@ -23,7 +23,13 @@ import { getContextForStore } from '../../cluster/context/stores.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { findDefinitions, isEmptyList } from './definitions.ts'
 import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
-import { hashDefinitionFile, isEmptyDefinitionFile, lintExceptionsFileName, readDefinitionFiles } from './files.ts'
+import {
+  type DefinitionFile,
+  hashDefinitionFile,
+  isEmptyDefinitionFile,
+  lintExceptionsFileName,
+  readDefinitionFiles,
+} from './files.ts'
 
 interface AppInFile extends AppOrPod {
   /** The absolute path of the file. */
@@ -32,6 +38,7 @@ interface AppInFile extends AppOrPod {
 }
 
 export interface AppFiles extends AppsAndGroups<AppInFile> {
+  readonly files: readonly DefinitionFile[]
   readonly emptyFiles: readonly string[]
   /** Files, or parts of them, that have something, but no app, pod, group or empty list. */
   readonly otherFiles: readonly string[]
@@ -70,7 +77,13 @@ export async function readAppFiles(definitionPaths: readonly string[]): Promise<
   const otherFiles = parsedFiles.flatMap(({ file, value }) =>
     emptyFilePaths.includes(file) || isOfAnotherTool(file) ? [] : listUnusedParts(value, file),
   )
-  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles: emptyFilePaths, otherFiles }
+  return {
+    apps: [...appsById.values()],
+    groups: [...groupsById.values()],
+    files: parsedFiles,
+    emptyFiles: emptyFilePaths,
+    otherFiles,
+  }
 }
 
 function listUnusedParts(value: unknown, file: string): readonly string[] {

@@ -25,6 +25,7 @@ import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 import { describeSkippedFiles, findPruneRisks } from './prune-risks.ts'
 import { warnOfShrunkServices } from './shrunk-services.ts'
+import { assertNoUnknownFields } from './unknown-fields.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -74,6 +75,8 @@ export async function planAppsApply(
   const affectedApps = liveApps.filter(({ id }) => fileOf.has(id) || (group !== undefined && isWithinGroup(id, group)))
   assertNoUnfinishedDeployment(affectedApps, liveApps)
   const comparedApps = compareApps(desiredApps, affectedApps, settings)
+  const changedIds = comparedApps.flatMap(({ id, status }) => (status === 'same' ? [] : id))
+  await assertNoUnknownFields(paths, desiredState.files, changedIds, liveState)
   const mode = group === undefined ? 'overwrite' : 'mirror'
   const deletedIds = comparedApps.flatMap(({ id, status }) => (status === 'surplus' ? id : []))
   const risks = group === undefined ? [] : findPruneRisks(desiredState, group, deletedIds)

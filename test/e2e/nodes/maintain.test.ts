@@ -134,7 +134,7 @@ describe('node maintain', {
     // Until a node is timed, the estimate is the longest time limit.
     configure({ agent: '60s' })
     const countBoots = await countBootsFromNow(lab)
-    const timeIn = (seconds: number) => new Date(Date.now() + seconds * 1000).toISOString().slice(0, 19)
+    const timeIn = (seconds: number) => `${new Date(Date.now() + seconds * 1000).toISOString().slice(0, 19)}Z`
 
     // The first node takes more than half of the window, and a busy machine has a minute to get to it.
     const args = maintain('a4', 'a5', '--command', 'sleep 60', '--reboot', 'always', '--until', timeIn(120))

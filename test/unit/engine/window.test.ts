@@ -1,7 +1,8 @@
 // `--until`: how it is read, and which nodes still start.
-import { expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { getSuggestedArgs, type Suggestion } from '../../../src/base/text/suggestion.ts'
 import { createTimeLeftEstimator } from '../../../src/cli/progress/time-left.ts'
-import { findRangeWarning, parseWindowEnd } from '../../../src/cli/window.ts'
+import { parseWindowEnd } from '../../../src/cli/window.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import fc from '../../utils/fast-check.ts'
 import { FakeCluster } from './fake-cluster.ts'
@@ -10,6 +11,9 @@ import { Workstation } from './workstation.ts'
 
 const now = Date.parse('2027-01-15T22:00Z')
 const dayMs = 86_400_000
+
+beforeEach(() => void vi.stubEnv('TZ', 'UTC'))
+afterEach(() => void vi.unstubAllEnvs())
 
 test.each([
   ['5:00', '2027-01-16T05:00'],
@@ -61,9 +65,26 @@ test.each([
   expect(parseWindowEnd(dated.replaceAll("'", ''), now, minutes)).toMatch(/^2027-01-16T2/)
 })
 
-test('what looks like a range gets a warning', () => {
-  expect(findRangeWarning('02:00-08:00')).toContain('is no range')
-  expect(findRangeWarning('02:00+01:00')).toBeUndefined()
+test.each([
+  ['America/Los_Angeles', '05:00', ['2027-01-16T13:00', '2027-01-16T05:00']],
+  ['Japan', '2027-01-31 05:00', ['2027-01-30T20:00', '2027-01-31T05:00']],
+  ['Europe/London', '2027-07-01T05:00', ['2027-07-01T04:00', '2027-07-01T05:00']],
+  ['UTC', '02:00-08:00', ['2027-01-16T08:00', '2027-01-16T10:00']],
+])('on a host in %s, --until %s is refused, and both advised spellings work', async (zone, text, ends) => {
+  vi.stubEnv('TZ', zone)
+
+  const { code, next } = await (async () => parseWindowEnd(text, now))().catch(error => error)
+
+  expect(code).toBe('USAGE')
+  expect(
+    next.map((advice: Suggestion) => parseWindowEnd(getSuggestedArgs(advice)[1]?.replaceAll("'", '') ?? '', now)),
+  ).toEqual(ends.map(end => `${end}:00.000Z`))
+})
+
+test('a time needs no zone while the host has the time of UTC', () => {
+  vi.stubEnv('TZ', 'Europe/London')
+
+  expect(parseWindowEnd('05:00', now)).toBe('2027-01-16T05:00:00.000Z')
 })
 
 test('any text is a usage error or a time to come, without a date within a day', () => {

@@ -21,6 +21,8 @@ export const podEnvironmentFieldShape = map(variable, {
 
 export const secretsFieldShape = map(object({ source: requiredText() }))
 
+const defineSecret = 'define it: "secrets": {"NAME": {"source": …}}'
+
 export function validateSecretReference(
   draft: DefinitionUnderValidation,
   referringField: DefinitionValueWithPath,
@@ -29,7 +31,14 @@ export function validateSecretReference(
 ): void {
   const secretNameField = referringField.at('secret')
   if (secretNameField.text !== undefined && !draft.at('secrets', secretNameField.text).isSet)
-    draft.refuse(secretNameField, marathonErrorText, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
+    draft.refuse(
+      secretNameField,
+      marathonErrorText,
+      draft.settings.features.includes('secrets')
+        ? defineSecret
+        : `on DC/OS Enterprise, ${defineSecret}; open DC/OS has no secret store`,
+      { reportedAt },
+    )
 }
 
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {

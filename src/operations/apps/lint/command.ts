@@ -1,11 +1,9 @@
 // Runs `apps lint` on files with their exceptions, or on running apps.
 
-import { existsSync } from 'node:fs'
 import { realpath, stat } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { dirname } from 'node:path'
 import { DcosctlError, usageError } from '../../../base/errors.ts'
 import { writeFileAtomically } from '../../../base/files/atomic-write.ts'
-import { resolvesOutsideFolder } from '../../../base/files/resolves-outside.ts'
 import { encodeText } from '../../../base/files/text-file.ts'
 import { isSeverityAtLeast, type Severity } from '../../../base/findings.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
@@ -18,15 +16,8 @@ import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { withCluster } from '../../../cluster/open.ts'
 import { fetchLiveMarathonState, noAppDefinitionsError } from '../app-sources.ts'
-import {
-  type DefinitionFile,
-  isEmptyDefinitionFile,
-  iterateDefinitionFiles,
-  lintExceptionsFileName,
-  readDefinitionText,
-  type UnparsableFile,
-} from '../files.ts'
-import { type LintExceptions, mergeLintExceptions, noLintExceptions, parseLintExceptions } from './exceptions.ts'
+import { type DefinitionFile, isEmptyDefinitionFile, iterateDefinitionFiles, type UnparsableFile } from '../files.ts'
+import { createExceptionsLookup, type LintExceptions, mergeLintExceptions, readLintExceptions } from './exceptions.ts'
 import { applyLintFixes } from './fix.ts'
 import {
   type LintFinding,
@@ -162,39 +153,6 @@ async function* readLintSources(
     }
   }
 }
-
-/**
- * Returns a function that looks up the lint exceptions of a folder and its parents, up to the path that the user named.
- * A file that somebody else put higher up must not hide findings.
- */
-function createExceptionsLookup(lintedRootPath: string): (folder: string) => Promise<LintExceptions> {
-  const exceptionsByFolder = new Map<string, LintExceptions>()
-  const findExceptions = async (folder: string): Promise<LintExceptions> => {
-    const cachedExceptions = exceptionsByFolder.get(folder)
-    if (cachedExceptions) return cachedExceptions
-    const ownExceptions = await readFolderExceptions(folder)
-    // Stop at the path that the user named. The relative path is `..` if that is a file in this folder.
-    const isTop = ['', '..'].includes(relative(lintedRootPath, folder))
-    const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await findExceptions(dirname(folder)))
-    exceptionsByFolder.set(folder, exceptions)
-    return exceptions
-  }
-  return findExceptions
-}
-
-async function readFolderExceptions(folder: string): Promise<LintExceptions> {
-  const path = join(folder, lintExceptionsFileName)
-  if (!existsSync(path)) return noLintExceptions
-  if (await resolvesOutsideFolder(folder, path)) throw usageError(`${path} is a link that leads out of its folder.`)
-  return readLintExceptions(path)
-}
-
-/**
- * Reads an exceptions file, if a path is given.
- * @throws DcosctlError USAGE if it can't be read
- */
-const readLintExceptions = async (path: string | undefined): Promise<LintExceptions> =>
-  path === undefined ? noLintExceptions : parseLintExceptions((await readDefinitionText(path)).text, path)
 
 async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
   const [marathonState, agentCapacities] = await Promise.all([

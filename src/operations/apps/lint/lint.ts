@@ -85,7 +85,7 @@ export function lintDefinitions(
     { id: ruleId, severity }: LintRuleInfo,
     { field, message, suggestion, fixes: problemFixes = [] }: LintProblem,
   ) => {
-    if (exceptions.allow(ruleId, appId)) return
+    if (exceptions.allow(ruleId, appId, String(field.path.at(-1)))) return
     findings.push({
       rule: ruleId,
       severity,

@@ -44,7 +44,8 @@ export const formatLintRulesPage = (): string =>
   formatPage(
     'Lint rules',
     '`dcosctl apps lint` applies these rules. To make an exception, write a file `apps-lint.yaml` beside the definitions. It can also be in a parent folder, as long as that is within the folder that you lint. For running apps, name that file with `--exceptions`.',
-    '```yaml\nexceptions:\n  - { rule: single-instance, app: /cron, reason: it must not run twice }\n```',
+    '```yaml\nexceptions:\n  - { rule: single-instance, app: /cron, reason: it must not run twice }',
+    '  - { rule: unknown-field, app: /shop, field: newSetting, reason: our Marathon knows it }\n```',
     formatTable(
       ['rule', 'severity', 'why'],
       allLintRules.map(({ id, severity, why }) => [code(id), severity, why]),

@@ -57,6 +57,11 @@ const good = {
 }
 const image = (name: string) => ({ container: { type: 'MESOS', docker: { image: name } } })
 
+const hostFolder = (hostPath = '/srv/db', mode = 'RW') => ({
+  container: { ...good.container, volumes: [{ containerPath: '/data', hostPath, mode }] },
+})
+const stopsFirst = { upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 } }
+
 /** For each rule: what breaks it when it is added to the good definition, and what is close to that and fine. */
 const examples: Readonly<Record<string, readonly [bad: object, fine: object]>> = {
   'invalid-id': [{ id: '/shop/versions' }, { id: '/versions/shop' }],
@@ -81,6 +86,12 @@ const examples: Readonly<Record<string, readonly [bad: object, fine: object]>> =
     { upgradeStrategy: { minimumHealthCapacity: 0.5 } },
   ],
   'single-instance': [{ instances: 1 }, { instances: 1, labels: { MARATHON_SINGLE_INSTANCE_APP: 'true' } }],
+  'host-folder-left-behind': [
+    { ...hostFolder(), instances: 1, constraints: [['hostname', 'UNIQUE']] },
+    { ...hostFolder(), instances: 1, constraints: [['rack', 'IS', 'r1']] },
+  ],
+  'host-folder-shared': [hostFolder(), { ...hostFolder(), instances: 1, ...stopsFirst }],
+  'secret-in-command': [{ cmd: 'exporter --db-password=sesame123' }, { cmd: 'exporter --db-password="$PASSWORD"' }],
   'no-health-check': [{ healthChecks: [] }, { healthChecks: [{ protocol: 'TCP' }] }],
   'useless-health-check': [
     { healthChecks: [{ protocol: 'COMMAND', command: { value: 'exit 0' } }] },
@@ -145,6 +156,91 @@ test.each(Object.entries(examples))(
     expect(findingsOf({ ...good, ...fine }, known).map(finding => finding.rule)).not.toContain(rule)
   },
 )
+
+describe.each(['unknown', cluster] as const)('advice, with and without the cluster', seen => {
+  const adviceOf = (definition: object) => findingsOf(definition, seen).map(({ suggestion }) => suggestion)
+  const quotedJson = (advice = '') => JSON.parse(/[[{].*[\]}]/.exec(advice)?.[0].replace('HOST"', '10.0.0.1"') ?? '')
+
+  test('for a database in a folder of the host ends with one instance that stays', () => {
+    const database = { ...good, ...hostFolder(), instances: 1 }
+
+    const [tie, stopFirst, ...rest] = adviceOf(database)
+
+    expect(rest).toEqual([])
+    expect(adviceOf({ ...database, constraints: [quotedJson(tie)], upgradeStrategy: quotedJson(stopFirst) })).toEqual(
+      [],
+    )
+  })
+
+  test('for a pod in a folder of the host ends too', () => {
+    const container = { name: 'db', resources: { cpus: 1, mem: 256 }, exec: { command: { shell: './serve' } } }
+    const containers = [{ ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] }]
+    const pod = { id: '/db', containers, volumes: [{ name: 'data', host: '/srv/db' }] }
+
+    const [tie, stopFirst, healthCheck] = adviceOf(pod).map(quotedJson)
+
+    const scheduling = { placement: { constraints: [tie] }, upgrade: stopFirst }
+    expect(adviceOf({ ...pod, scheduling, containers: [{ ...containers[0], healthCheck }] })).toEqual([])
+  })
+
+  test.each([{}, { portDefinitions: [] }, { networks: [{ mode: 'container/bridge' }] }])(
+    'for a health check is valid with %j',
+    network => {
+      const app = { ...good, ...network, healthChecks: [] }
+
+      expect(adviceOf({ ...app, healthChecks: adviceOf(app).map(quotedJson) })).toEqual([])
+    },
+  )
+})
+
+test('the advice for one instance that blocks its own deployment ends', () => {
+  const constraints = [
+    ['hostname', 'UNIQUE'],
+    ['rack', 'IS', 'r1'],
+  ]
+  const database = { ...good, ...hostFolder(), instances: 1, constraints }
+
+  expect(findingsOf(database).map(({ suggestion }) => suggestion)).toEqual([expect.stringContaining('Capacity to 0,')])
+  expect(findingsOf({ ...database, ...stopsFirst })).toEqual([])
+})
+
+test.each([
+  ['/var/run/docker.sock', 'RW'],
+  ['/var/log/web', 'RW'],
+  ['/srv/db', 'RO'],
+  ['data', 'RW'],
+])('%s with mode %s holds no state', (path, mode) => {
+  expect(findingsOf({ ...good, ...hostFolder(path, mode) })).toEqual([])
+})
+
+test.each([
+  [{ cmd: 'run --password hunter2' }, true],
+  [{ cmd: "DB_PASS='hunter2' ./run" }, true],
+  [{ cmd: 'java -Xmx64m -Ddb.password=hunter2 -jar a.jar' }, true],
+  [{ cmd: 'run postgres://app:hunter2@db/app' }, true],
+  [{ cmd: undefined, args: ['redis-server', '--requirepass', 'hunter2'] }, true],
+  [{ cmd: 'run postgres://app:$PASSWORD@db/app' }, false],
+  [{ cmd: 'run --password "$(cat /etc/app/password)" --api-key {{key}}' }, false],
+  [{ cmd: 'run --password-file secret.txt --token /run/token --secret --verbose' }, false],
+  [{ cmd: 'run --no-password app --proxy-pass=http://web --bypass=cache token list' }, false],
+])('%j has a secret: %s', (command, hasSecret) => {
+  const findings = findingsOf({ ...good, ...command }).filter(({ rule }) => rule === 'secret-in-command')
+
+  expect(findings).toHaveLength(hasSecret ? 1 : 0)
+  expect(JSON.stringify(findings)).not.toContain('hunter2')
+})
+
+test('the secret store is advised only where there is one', () => {
+  const withFeatures = (...features: string[]) => ({ ...cluster, settings: { ...cluster.settings, features } })
+  const adviceOn = (seen: LiveMarathonAndAgents | 'unknown') =>
+    findingsOf({ ...good, env: { DB_PASSWORD: 'hunter2' } }, seen)[0]?.suggestion
+  const stored = { ...good, env: { DB_PASSWORD: { secret: 'NAME' } }, secrets: { NAME: { source: 'PATH' } } }
+
+  expect(adviceOn(withFeatures())).toMatch(/file on the agent[^;]*$/)
+  expect(adviceOn('unknown')).toMatch(/file on the agent.*only DC\/OS Enterprise/)
+  expect(adviceOn(withFeatures('secrets'))).toContain('"secrets": {"NAME": {"source": "PATH"}}')
+  expect(findingsOf(stored, withFeatures('secrets'))).toEqual([])
+})
 
 test('only the scheduler of an SDK service may have a health check that never replaces it', () => {
   const healthChecks = [{ protocol: 'MESOS_HTTP', path: '/v1/health', portIndex: 0, maxConsecutiveFailures: 0 }]

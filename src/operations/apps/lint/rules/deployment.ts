@@ -3,25 +3,33 @@ import { isHostnameField } from '../constraints.ts'
 import { findAgentsThatFitOneInstance } from '../placement.ts'
 import { type LintRule, singleLintProblem } from '../rule.ts'
 import type { NormalizedAppOrPod } from '../workload.ts'
+import { findHostFolder } from './host-folders.ts'
 
-/** True if the app's volumes belong to one instance, or its label or upgrade strategy forbids a second. */
-const mustNotRunTwice = ({ top, upgradeStrategy }: NormalizedAppOrPod): boolean =>
-  top.at('labels', 'MARATHON_SINGLE_INSTANCE_APP').text === 'true' ||
-  (upgradeStrategy.at('minimumHealthCapacity').number === 0 &&
-    upgradeStrategy.at('maximumOverCapacity').number === 0) ||
-  [...top.at('container', 'volumes').items, ...top.at('volumes').items].some(
-    volume => volume.at('persistent').isSet || volume.at('external').isSet,
+/** True if the app's volumes or folders belong to one instance, or its label or upgrade strategy forbids a second. */
+function mustNotRunTwice(appOrPod: NormalizedAppOrPod): boolean {
+  const { top, upgradeStrategy } = appOrPod
+  return (
+    findHostFolder(appOrPod) !== undefined ||
+    top.at('labels', 'MARATHON_SINGLE_INSTANCE_APP').text === 'true' ||
+    (upgradeStrategy.at('minimumHealthCapacity').number === 0 &&
+      upgradeStrategy.at('maximumOverCapacity').number === 0) ||
+    [...top.at('container', 'volumes').items, ...top.at('volumes').items].some(
+      volume => volume.at('persistent').isSet || volume.at('external').isSet,
+    )
   )
+}
 
 export const singleInstanceRule: LintRule = {
   id: 'single-instance',
   severity: 'warning',
   why: 'When its agent fails, the app is down until Marathon has started it elsewhere. That takes minutes.',
   // Only flag an explicit 1: without a number in the file, an update keeps the current scale.
-  find: appOrPod =>
-    appOrPod.instances.number === 1 && !mustNotRunTwice(appOrPod)
-      ? singleLintProblem(appOrPod.instances, 'There is only one instance.', 'run at least two, if the app allows it')
-      : [],
+  find: (appOrPod, liveCluster) => {
+    if (appOrPod.instances.number !== 1 || mustNotRunTwice(appOrPod)) return []
+    const fitsOneAgent = liveCluster && findAgentsThatFitOneInstance(appOrPod, liveCluster).length === 1
+    const suggestion = `${fitsOneAgent ? 'let a second agent fit, and ' : ''}run at least two, if the app allows it`
+    return singleLintProblem(appOrPod.instances, 'There is only one instance.', suggestion)
+  },
 }
 
 /** True if the old instance may have to stop before a new one can be placed. */
@@ -80,7 +88,9 @@ export const noSpareAgentForDeploymentRule: LintRule = {
     return singleLintProblem(
       hostConstraint.source,
       `Each of ${wanted} instances needs an agent of its own, and only ${wanted} fit. None is left for a new version.`,
-      'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
+      wanted === 1
+        ? 'set minimumHealthCapacity to 0, so that the old version stops first'
+        : 'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
     )
   },
 }

@@ -1,19 +1,31 @@
 // Rules about health checks.
 
-import type { DefinitionValueWithPath } from '../../../../clients/marathon/definition-node.ts'
+import { DefinitionValueWithPath } from '../../../../clients/marathon/definition-node.ts'
+import { getAppPorts } from '../../../../clients/marathon/rules/networks.ts'
+import { defaultMarathonSettings } from '../../../../clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../../clients/marathon/rules/validate-and-normalize.ts'
 import { type LintProblem, type LintRule, lintEachContainer, singleLintProblem } from '../rule.ts'
+
+/** Returns a check that Marathon accepts for this definition. Only an app on the host's network has a port by default. */
+function suggestHealthCheck(kind: 'app' | 'pod', top: DefinitionValueWithPath): string {
+  if (kind === 'pod') return '"healthCheck": {"exec": {"command": {"shell": "COMMAND"}}}'
+  const { definition } = validateAndNormalizeDefinition(kind, top.value, { settings: defaultMarathonSettings })
+  return getAppPorts(new DefinitionValueWithPath(definition)).length > 0
+    ? '{"protocol": "MESOS_HTTP", "path": "/health", "portIndex": 0}'
+    : '{"protocol": "COMMAND", "command": {"value": "COMMAND"}}'
+}
 
 export const noHealthCheckRule: LintRule = {
   id: 'no-health-check',
   severity: 'warning',
   why: 'Without a health check, an instance counts as healthy as soon as its process runs. A deployment then replaces working instances with broken ones.',
-  find: ({ containers }) => {
+  find: ({ kind, top, containers }) => {
     // One check is enough to notice a broken pod, which is healthy only if all its containers are.
     if (containers.some(({ healthChecks }) => healthChecks.length > 0)) return []
     return containers.slice(0, 1).map(({ definition: firstContainer }) => ({
       field: firstContainer,
       message: 'There is no health check.',
-      suggestion: 'add one, such as {"protocol": "MESOS_HTTP", "path": "/health", "portIndex": 0}',
+      suggestion: `add one, such as ${suggestHealthCheck(kind, top)}`,
     }))
   },
 }

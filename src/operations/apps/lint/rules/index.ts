@@ -5,6 +5,7 @@ import { noAgentFitsRule } from './agents.ts'
 import { deploymentStopsAllInstancesRule, noSpareAgentForDeploymentRule, singleInstanceRule } from './deployment.ts'
 import { deprecatedUrisFieldRule, relativeIdRule } from './fields.ts'
 import { healthCheckKillsTooSoonRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
+import { hostFolderLeftBehindRule, hostFolderSharedRule } from './host-folders.ts'
 import {
   imageLatestRule,
   imageWithoutTagRule,
@@ -17,6 +18,7 @@ import {
   credentialsInUrlRule,
   httpsDownloadWithoutChecksumRule,
   plainDownloadWithoutChecksumRule,
+  secretInCommandRule,
   secretInEnvironmentRule,
   singleHostDownloadRule,
 } from './secrets.ts'
@@ -27,6 +29,8 @@ export const riskLintRules: readonly LintRule[] = [
   noSpareAgentForDeploymentRule,
   deploymentStopsAllInstancesRule,
   singleInstanceRule,
+  hostFolderLeftBehindRule,
+  hostFolderSharedRule,
   noHealthCheckRule,
   uselessHealthCheckRule,
   healthCheckKillsTooSoonRule,
@@ -36,6 +40,7 @@ export const riskLintRules: readonly LintRule[] = [
   publicRegistryImageRule,
   needlessDockerContainerizerRule,
   secretInEnvironmentRule,
+  secretInCommandRule,
   credentialsInUrlRule,
   plainDownloadWithoutChecksumRule,
   httpsDownloadWithoutChecksumRule,

@@ -46,7 +46,7 @@ export const marathonValidationRules = {
   unknown: {
     id: 'unknown-field',
     severity: 'warning',
-    why: 'Marathon ignores fields that it does not know, so your setting has no effect.',
+    why: 'Marathon ignores fields that it does not know, so your setting has no effect. `apps apply` refuses to change such an app.',
   },
   changed: {
     id: 'not-as-written',

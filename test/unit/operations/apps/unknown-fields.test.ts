@@ -1,0 +1,50 @@
+// `apps apply` deploys no field that Marathon would ignore.
+
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
+import { listActions } from '../../../../src/plan/types.ts'
+import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+
+const site = { id: '/shop/site', cmd: 'serve' }
+
+/** /shop/site runs with three instances. Returns the apps that the plan deploys. */
+async function apply(definition: object, exception?: object) {
+  const folder = scratch()
+  mkdirSync(join(folder, 'shop'))
+  writeFileSync(join(folder, 'shop/site.json'), JSON.stringify(definition, null, 2))
+  if (exception) {
+    const exceptions = [{ rule: 'unknown-field', app: '/shop', reason: 'a newer Marathon', ...exception }]
+    writeFileSync(join(folder, 'apps-lint.yaml'), JSON.stringify({ exceptions }))
+  }
+  const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ ...site, instances: 3 }]) })
+  return listActions(await planAppsApply(ctx, [folder], {})).flatMap(action =>
+    action.do === 'put-app' ? action.id : [],
+  )
+}
+
+test.each([
+  [{ ...site, instance: 3 }, /site\.json, line 4 \(\/shop\/site\): .* field instance; did you mean instances\?/],
+  [{ ...site, id: '/new', healthChecks: [{ protocol: 'TCP', intervalSecond: 5 }] }, /did you mean intervalSeconds/],
+  [{ id: '/shop', dependancies: ['/db'], apps: [site] }, /\(\/shop\): .* did you mean dependencies/],
+])('%j is refused, with the likely spelling', async (definition, message) => {
+  await expect(apply(definition)).rejects.toMatchObject({
+    code: 'USAGE',
+    message: expect.stringMatching(message),
+    next: expect.arrayContaining([expect.stringMatching(/apps-lint\.yaml.*rule: unknown-field/s)]),
+  })
+})
+
+test('an app that stays as it is may have one, and any app a comment', async () => {
+  expect(await apply({ ...site, instances: 3, owner: 'anna' })).toEqual([])
+  expect(await apply({ ...site, instances: 4, description: 'the shop' })).toEqual([site.id])
+})
+
+test('an exception lets the field through, and one that names a field no other', async () => {
+  expect(await apply({ ...site, newSetting: 1 }, {})).toEqual([site.id])
+  expect(await apply({ ...site, newSetting: 1 }, { field: 'newSetting' })).toEqual([site.id])
+  await expect(apply({ ...site, newSetting: 1, instance: 3 }, { field: 'newSetting' })).rejects.toThrow('1 field')
+})
