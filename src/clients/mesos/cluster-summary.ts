@@ -1,6 +1,6 @@
-// Summarizes the cluster from the leading master's small endpoints: agents' resources, frameworks and roles.
+// Summarizes the cluster from the leading master's small endpoints: agents' resources and frameworks.
 import { z } from 'zod'
-import { fetchLargeServiceJson, type HttpService, parseJsonResponse } from '../http/service.ts'
+import { type HttpService, parseJsonResponse } from '../http/service.ts'
 
 const amountsSchema = z.object({ cpus: z.number().default(0), mem: z.number().default(0), disk: z.number().default(0) })
 const taskCount = z.number().default(0)
@@ -11,6 +11,7 @@ const frameworksSchema = z
       name: z.string(),
       active: z.boolean().default(true),
       connected: z.boolean().default(true),
+      offered_resources: amountsSchema.prefault({}),
       TASK_RUNNING: taskCount,
       TASK_KILLING: taskCount,
     }),
@@ -47,10 +48,12 @@ export interface MesosAgentSummary {
 /** The attributes that DC/OS sets itself: for public agents and, since DC/OS 2.1, for the operating system. */
 const builtInAttributes: readonly string[] = ['public_ip', 'os']
 
-/** The answer of `/state-summary`, parsed as far as it is needed. Both throw UnexpectedResponseError. */
+/** The answer of `/state-summary`, parsed as far as it is needed. All throw UnexpectedResponseError. */
 export interface StateSummary {
   listAgents(): readonly MesosAgentSummary[]
   listFrameworks(): readonly FrameworkConnection[]
+  /** What each framework has been offered, and has not answered yet. */
+  listOffers(): readonly { readonly id: string; readonly name: string; readonly offered: ResourceAmounts }[]
 }
 
 /** It is small beside `/state`, because it counts tasks instead of listing them. */
@@ -81,6 +84,12 @@ export async function fetchStateSummary(leader: HttpService): Promise<StateSumma
           isDeactivated: deactivated,
         }),
       ),
+    listOffers: () =>
+      parse(z.object({ frameworks: frameworksSchema })).frameworks.map(({ id, name, offered_resources: offered }) => ({
+        id,
+        name,
+        offered,
+      })),
     listFrameworks: () =>
       parse(z.object({ frameworks: frameworksSchema })).frameworks.map(
         ({ id, name, active, connected, TASK_RUNNING: running, TASK_KILLING: killing }) => ({
@@ -99,14 +108,4 @@ export interface FrameworkConnection {
   /** False if its scheduler is disconnected or takes no offers. */
   readonly canLaunchTasks: boolean
   readonly runningTasks: number
-}
-
-const rolesSchema = z.object({
-  roles: z.array(z.object({ name: z.string(), frameworks: z.array(z.string()).default([]) })),
-})
-
-/** Roles that at least one framework is subscribed to, connected or not. @throws UnexpectedResponseError */
-export async function fetchSubscribedRoles(leadingMaster: HttpService): Promise<ReadonlySet<string>> {
-  const { roles: allRoles } = await fetchLargeServiceJson(leadingMaster, '/roles', rolesSchema)
-  return new Set(allRoles.flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
 }

@@ -10,6 +10,7 @@ import { getGateTimeouts } from '../config/time-limits.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsSuggestion } from '../dcos/units.ts'
 import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
+import { explainWaitingDeployments } from '../discovery/missing-offers.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -27,12 +28,15 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
     each => !of || listAffectedIds(each).some(id => of.some(group => isWithinGroup(id, group))),
   )
   if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
-  const waitingDeployments = await findWaitingDeployments(marathon, deployments)
-  const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
   const apps = [...new Set(deployments.flatMap(listAffectedIds))]
   const routineMs = getGateTimeouts(ctx.file).cluster.within * 1000
   // A start that is missing, or far ahead of this host's clock, does not show that a deployment is new.
   const slow = deployments.filter(({ version = '' }) => !(Math.abs(Date.now() - Date.parse(version)) < routineMs))
+  // Mesos' figures are large, and not worth asking for at each poll of a deployment that has just begun.
+  const waitingDeployments = await (slow.length > 0
+    ? explainWaitingDeployments(ctx, deployments)
+    : findWaitingDeployments(marathon, deployments))
+  const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
   const toCancel = slow.find(({ id }) => waitingDeployments.some(waiting => waiting.id === id)) ?? slow[0]
   return {
     well: false,

@@ -91,12 +91,27 @@ function explainHeldVolumes(volumes: ClusterEvidence['volumes'], names: readonly
   }
 }
 
+/** Apps with the same remedy are one cause. */
+const noOffersRule: DiagnosisRule = {
+  id: 'no-offers',
+  find: ({ apps }) =>
+    [...Map.groupBy(getQueryValueIfAnswered(apps)?.withoutOffers ?? [], ({ remedy }) => remedy)].map(
+      ([remedy, [first, ...others]]) => ({
+        says: `${first?.why}.${others.length > 0 ? ` The same holds up ${formatShortList(others.map(({ appId }) => appId))}.` : ''}`,
+        next: [remedy],
+      }),
+    ),
+}
+
 const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
   find({ apps: appsQuery, backup: backupStatusQuery, volumes }) {
-    const { unhealthy = [], deploying } = getQueryValueIfAnswered(appsQuery) ?? {}
+    const { unhealthy = [], deploying, withoutOffers = [] } = getQueryValueIfAnswered(appsQuery) ?? {}
     const unhealthyAppIds = unhealthy.filter(
-      id => !deploying?.apps.includes(id) && !volumes?.waitingServices.includes(id),
+      id =>
+        !deploying?.apps.includes(id) &&
+        !volumes?.waitingServices.includes(id) &&
+        !withoutOffers.some(({ appId }) => appId === id),
     )
     if (unhealthyAppIds.length === 0) return []
     const newestBackupId = getQueryValueIfAnswered(backupStatusQuery)?.newest?.backup
@@ -132,7 +147,8 @@ const servicesUnhealthyRule: DiagnosisRule = {
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, lastGoodBackup: backupId }) => {
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, remedy, lastGoodBackup }) => {
+      const backupId = remedy === undefined ? lastGoodBackup : undefined
       const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
       const stuckReason =
         why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
@@ -140,7 +156,7 @@ export const deploymentStuckRule: DiagnosisRule = {
         says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${stuckReason ? `: ${stuckReason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
         next: [
           ...(backupId ? [suggest`see what was changed:  dcosctl apps diff ${backupId}`] : []),
-          suggest`roll it back:  dcosctl apps cancel ${id}`,
+          remedy ?? suggest`roll it back:  dcosctl apps cancel ${id}`,
           suggest`then look again:  dcosctl status`,
         ],
       }
@@ -206,6 +222,7 @@ export const appCauseRules: readonly DiagnosisRule[] = [
   { id: volumesCauseId, find: ({ volumes }) => volumes?.causes ?? [] },
   tasksFailingRule,
   deploymentStuckRule,
+  noOffersRule,
   appsUnhealthyRule,
   servicesUnhealthyRule,
   appsLostEarlierRule,

@@ -5,7 +5,7 @@ import { OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchAppStatuses, fetchDeployments } from '../../clients/marathon/marathon.ts'
 import { fetchLaunchQueue } from '../../clients/marathon/queue.ts'
-import { fetchSubscribedRoles } from '../../clients/mesos/cluster-summary.ts'
+import { fetchSubscribedRoles } from '../../clients/mesos/allocator.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { fetchMasterMetrics, fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import {
@@ -28,6 +28,7 @@ import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discove
 import { withSurvey } from '../../cluster/discovery/request-cache.ts'
 import { maxSampledAgents, sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { describeMixedReleases } from '../../cluster/ensemble/class-path.ts'
 import { describeMovedData } from '../../cluster/ensemble/container/location.ts'
 import { listMembersInContainers } from '../../cluster/ensemble/container/refusals.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
@@ -106,6 +107,9 @@ export function createHealthCheckDataSource(
       const listed = listMembersInContainers(ctx.file).find(candidate => candidate.name === name)
       return { member, movedData: listed && describeMovedData(listed, setup), stopObstacle, ...setup, ...upkeep }
     }),
+    findMixedReleases: buildMasterQuery(async name =>
+      describeMixedReleases(await ctx.hosts.host(name), (await inspectMemberHost(ctx, name)).process),
+    ),
     /** `mntr` of each master's ZooKeeper. */
     fetchMntr: buildMasterQuery(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */

@@ -5,6 +5,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green-labels.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
+import { findAppsWithoutOffers } from '../../cluster/discovery/missing-offers.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { formatSdkServices } from '../status/format-status.ts'
@@ -105,17 +106,20 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     title: 'Marathon: every app finds an agent',
     category: 'apps',
     severity: 'warning',
-    why: 'An app that keeps waiting needs more than any agent has free, or has constraints that no agent meets.',
+    why: 'An app that keeps waiting needs more than any agent has free, has constraints that no agent meets, or gets no offers from Mesos: because of a quota, or of a framework that holds them.',
     source: `${apiDocsUrl} (our own limit)`,
     limit: { usual: 10, unit: 'min' },
-    async ask({ fetchQueue, now }, minutes) {
+    async ask({ ctx, fetchQueue, now }, minutes) {
       const waitingApps = (await fetchQueue()).filter(
         ({ waits, since }) => waits === 'for-offers' && since !== undefined && now - since.getTime() > minutes * 60_000,
       )
       const wanted = `no app waits longer than ${minutes} min for an offer`
       if (waitingApps.length === 0) return { well: true, saw: 'none waits for long', wanted }
-      const remedy = suggest`see what no agent has:  dcosctl apps lint --live`
-      return { well: false, saw: `waiting: ${formatShortList(waitingApps.map(({ appId }) => appId))}`, wanted, remedy }
+      const waitingIds = waitingApps.map(({ appId }) => appId)
+      const [withoutOffers] = await findAppsWithoutOffers(ctx, waitingIds)
+      const saw = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.why}` : ''}`
+      const remedy = withoutOffers?.remedy ?? suggest`see what no agent has:  dcosctl apps lint --live`
+      return { well: false, saw, wanted, remedy }
     },
   },
   {

@@ -11,6 +11,7 @@ import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-an
 import { findRegisteredFrameworks, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
+import { findAppsWithoutOffers } from '../../cluster/discovery/missing-offers.ts'
 import { findRefusedAgents, listUnregisteredAgents } from '../../cluster/discovery/refused-agents.ts'
 import { findUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
 import { findLockHolder } from '../../cluster/lock/lock-holder.ts'
@@ -67,7 +68,13 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
   const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const podCount = appStatuses.filter(({ isPod }) => isPod).length
   const schedulers = listSdkSchedulerIds(appStatuses)
+  const deployingIds = [...new Set(runningDeployments.flatMap(listAffectedIds))].toSorted()
+  const lackingIds = unhealthyApps.flatMap(({ id, tasksRunning, instances }) =>
+    tasksRunning < instances && !deployingIds.includes(id) ? id : [],
+  )
+  const withoutOffers = await findAppsWithoutOffers(ctx, lackingIds)
   return {
+    ...(withoutOffers.length > 0 && { withoutOffers }),
     ...(schedulers.length > 0 && { schedulers }),
     all: appStatuses.length - podCount,
     pods: podCount,
@@ -76,7 +83,7 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     stuck: await findStuckDeployments(ctx, runningDeployments),
     deploying: {
       deployments: runningDeployments.length,
-      apps: [...new Set(runningDeployments.flatMap(listAffectedIds))].toSorted(),
+      apps: deployingIds,
     },
   }
 }

@@ -2,9 +2,8 @@
 
 import type { MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
-import { findWaitingDeployments } from '../../clients/marathon/waiting-deployments.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { explainWaitingDeployments } from '../../cluster/discovery/missing-offers.ts'
 import { findLastBackupBefore } from '../../cluster/discovery/newest-backup.ts'
 
 /** The id of the health check for stuck deployments, and its default limit in minutes, which is our own choice. */
@@ -17,8 +16,10 @@ export interface StuckDeployment {
   readonly id: string
   readonly since: string
   readonly apps: readonly string[]
-  /** The reason why the deployment is waiting, if Marathon reports one. */
+  /** The reason why the deployment is waiting, if Mesos or Marathon shows one. */
   readonly why: string | undefined
+  /** Set if the reason lies with Mesos' allocator, and not with the app. */
+  readonly remedy?: string | undefined
   readonly lastGoodBackup: string | undefined
 }
 
@@ -31,10 +32,7 @@ export async function findStuckDeployments(
   const [oldestStartIsoTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
   if (oldestStartIsoTime === undefined) return []
   const [waitingDeployments, lastBackupBefore] = await Promise.all([
-    findMarathonLeader(ctx).then(
-      ({ marathon }) => findWaitingDeployments(marathon, overdueDeployments),
-      () => [],
-    ),
+    explainWaitingDeployments(ctx, overdueDeployments),
     findLastBackupBefore(ctx, oldestStartIsoTime),
   ])
   return overdueDeployments.map(deployment => ({
@@ -42,6 +40,7 @@ export async function findStuckDeployments(
     since: deployment.version ?? oldestStartIsoTime,
     apps: listAffectedIds(deployment),
     why: waitingDeployments.find(({ id }) => id === deployment.id)?.waitReason,
+    remedy: waitingDeployments.find(({ id }) => id === deployment.id)?.remedy,
     lastGoodBackup: lastBackupBefore,
   }))
 }

@@ -6,9 +6,9 @@ import { formatDuration } from '../../../base/text/durations.ts'
 import { findDeploymentsAffecting } from '../../../clients/marathon/apps.ts'
 import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
 import { describeDeploymentProgress } from '../../../clients/marathon/unhealthy-apps.ts'
-import { findWaitingDeployments } from '../../../clients/marathon/waiting-deployments.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { explainWaitingDeployments } from '../../../cluster/discovery/missing-offers.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
@@ -72,7 +72,7 @@ export async function waitForAppDeployments(
 async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
   const awaitedDeployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
-  return (await findWaitingDeployments(marathon, awaitedDeployments)).map(({ waitReason }) => waitReason)
+  return (await explainWaitingDeployments(ctx, awaitedDeployments)).map(({ waitReason }) => waitReason)
 }
 
 const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>
