@@ -1,7 +1,7 @@
 // Tells from a container's state and log why its server does not run. Pure.
 
 import type { KeyValues } from '../dcos/key-values.ts'
-import { anyErrorPattern } from './log-patterns.ts'
+import { isErrorLine } from './log-patterns.ts'
 import { type ProcessExit, quoteLastWords } from './unit-journal.ts'
 
 /** What a JVM ends with when it is asked to. */
@@ -40,7 +40,7 @@ export function parseContainerDiagnostics(
   const hasFailed = isRestarting || (status === 'exited' && !exitCodesOfStop.includes(exitCode))
   const lines = redact(getValues('journal container').join('\n')).split('\n')
   // The log of one that runs again ends with its next start.
-  const end = isUp ? lines.findLastIndex(line => anyErrorPattern.test(line)) + 1 : lines.length
+  const end = isUp ? lines.findLastIndex(isErrorLine) + 1 : lines.length
   const excerpt = hasFailed ? quoteLastWords(lines.slice(0, end)) : undefined
   const exitText = wasOutOfMemory === 'true' ? 'out of memory' : isUp ? 'an error' : `exit ${exitCode}`
   const seconds = isUp ? sinceStart : status === 'exited' ? sinceEnd : undefined

@@ -5,7 +5,7 @@ const corruption =
 const noAccess = 'Permission denied|Cannot write to (data|snap) directory'
 const portInUse = 'Address already in use|EADDRINUSE'
 const unsyncedClock = 'Time is not synchronized'
-const hostFault = `No space left on device|Read-only file system|Input/output error|Too many open files|${noAccess}|OutOfMemoryError|${unsyncedClock}`
+const hostFault = `No space left on device|Read-only file system|Input/output error|Too many open files|${noAccess}|OutOfMemoryError: |${unsyncedClock}`
 
 /** Patterns for JavaScript and awk, the most informative first. */
 export const knownFaultPatterns: readonly string[] = [
@@ -18,7 +18,14 @@ export const knownFaultPatterns: readonly string[] = [
 export const abnormalExitText = 'exiting abnormally'
 
 /** Matches any error. Healthy services log such lines too. */
-export const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d{4} /
+const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d{4} /
+
+/** The level of log4j, logback and glog, where it stands in the line's prefix. */
+const informationPattern = /^I\d{4,8} |^[^a-z]{0,40}(\[[^\]]{0,80}\][ -]{0,3})?\[?(INFO|DEBUG|TRACE)\b/
+
+/** False for a line that only has such a word: in an option of Java, or below the level of a warning. */
+export const isErrorLine = (line: string): boolean =>
+  anyErrorPattern.test(line.replaceAll(/(?<!\w)-(XX:|D)\S+/g, '')) && !informationPattern.test(line)
 
 /**
  * What ZooKeeper logs when a connection to its election or quorum port ends without a word, as those of `port-probes.ts`
@@ -28,6 +35,10 @@ export const probedPortPattern =
   'Exception reading or writing challenge|Unexpected exception causing shutdown while sock still open|[*] GOODBYE /'
 
 export const logShowsPermissionDenied = (logText = ''): boolean => new RegExp(noAccess).test(logText)
+
+/** Other kinds of OutOfMemoryError, as for threads, get worse with a larger heap. */
+export const logShowsFullHeap = (logText = ''): boolean =>
+  /OutOfMemoryError: (Java heap space|GC overhead limit)/.test(logText)
 
 export const logShowsPortInUse = (logText = ''): boolean => new RegExp(portInUse).test(logText)
 

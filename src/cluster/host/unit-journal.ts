@@ -2,7 +2,7 @@
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
 
 import type { KeyValues } from '../dcos/key-values.ts'
-import { abnormalExitText, anyErrorPattern, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
+import { abnormalExitText, isErrorLine, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 
 /** An end of the unit's process that nobody asked for. */
 export interface ProcessExit {
@@ -64,7 +64,7 @@ export function parseUnitJournal(
   const recentLogLines = currentEntries.some(({ uptimeSeconds: logged }) => uptimeSeconds - logged < errorWindowSeconds)
     ? toRedactedLines(currentEntries.filter(({ uptimeSeconds: logged }) => uptimeSeconds - logged < errorWindowSeconds))
     : []
-  const errorLine = findKnownFault(recentLogLines) ?? recentLogLines.findLast(logLine => anyErrorPattern.test(logLine))
+  const errorLine = findKnownFault(recentLogLines) ?? recentLogLines.findLast(isErrorLine)
   const fails = listRelevantFailures(startAttempts, uptimeSeconds)
   const last = fails.at(-1)
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (fails[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
@@ -154,7 +154,7 @@ const findKnownFault = (logLines: readonly string[]): string | undefined =>
   knownFaultPatterns.map(faultPattern => logLines.findLast(line => new RegExp(faultPattern).test(line))).find(Boolean)
 
 /** What glog, Java and Node.js print around a stack trace or an exit. */
-const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exiting JVM with code/
+const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$|# +(-XX:|Executing ))|Exiting JVM with code/
 
 /** An error this close to a process's end is taken as its reason. Earlier ones are often harmless. */
 const maxLinesAfterLastError = 5
@@ -165,7 +165,7 @@ export function quoteLastWords(processLogLines: readonly string[]): string | und
   const errorLine =
     findKnownFault(messages) ??
     lastLines.findLast(line => line.startsWith('Caused by: ')) ??
-    lastLines.findLast(line => anyErrorPattern.test(line))
+    lastLines.findLast(isErrorLine)
   return toQuote(errorLine === undefined ? messages.slice(-3) : withRootException(errorLine, messages)) || undefined
 }
 
@@ -181,9 +181,9 @@ function withRootException(errorLine: string, logLines: readonly string[]): read
 
 const maxQuoteLength = 300
 
-/** What glog, ZooKeeper's C client and log4j put before a message: time, level, thread and class. */
+/** What glog, ZooKeeper's C client, log4j and the JVM put before a message: time, level, thread and class. */
 const logPrefixPattern =
-  /^[IWEF]\d{4,8} [\d:.]{8,15} +\d+ \S{1,80}\] |^[\d :,-]{23}:\S{1,40}:ZOO_\S{1,80}: |^[\d :,-]{23} \[myid:\d{0,9}\] - [A-Z]{4,5} {1,2}\[.{1,200}?\] - /
+  /^# +|^[IWEF]\d{4,8} [\d:.]{8,15} +\d+ \S{1,80}\] |^[\d :,-]{23}:\S{1,40}:ZOO_\S{1,80}: |^[\d :,-]{23} \[myid:\d{0,9}\] - [A-Z]{4,5} {1,2}\[.{1,200}?\] - /
 
 /** Drops the logger's prefix, and shortens long lines in the middle: a chain of errors ends with its root. */
 export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength): string {

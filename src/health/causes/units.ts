@@ -1,22 +1,23 @@
 // Diagnosis rules that hold for any service: what its unit, its port and its journal show.
 
 import { formatRoughDuration } from '../../base/text/durations.ts'
-import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
+import { formatFullList, formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'
-import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
+import { logShowsFullHeap, logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
 import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
 import type { ProcessExit } from '../../cluster/host/unit-journal.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { startingCauseId, unitFailingCauseId } from '../status/cluster-status.ts'
+import { type Symptom, startingCauseId, unitFailingCauseId } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
   type DiagnosisRule,
   findUnhealthyUnits,
   formatServiceOnNodes,
   type HostEvidence,
+  isDcosUnit,
   listInspectedNodes,
   mayRunHaveStopped,
   suggestReadingLog,
@@ -110,6 +111,38 @@ const failing: UnitRule = (unit, evidence) => {
   return { says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}`, next: [suggestReadingLog(unit, nodes)] }
 }
 
+/** The other servers hold the same data, and usually have the same heap. */
+const outOfHeap: UnitRule = (unit, { masters }) => {
+  if (!logShowsFullHeap(unit.log)) return false
+  const others = masters.map(({ name }) => name).filter(name => !unit.nodes.includes(name))
+  const where = unit.container
+    ? "in its container's variables"
+    : isDcosUnit(unit)
+      ? "in its service's settings"
+      : 'as in conf/java.env'
+  return {
+    says: `${unit.label} runs out of heap${quote(unit.log)}.${others.length > 0 ? ` The same data is on ${formatFullList(others)}, which may be next.` : ''}`,
+    next: [
+      `raise Java's -Xmx on ${formatFullList(masters.map(({ name }) => name))}, ${where}`,
+      suggestRestart('then restart it', unit),
+      ...(others.length > 0
+        ? [suggest`once it serves, restart the others, one at a time:  dcosctl node restart ${others} --reason '…'`]
+        : []),
+    ],
+  }
+}
+
+/** A ZooKeeper that ends again and again may serve just when it is asked. */
+const alsoBetweenCrashes = ({ id, find }: DiagnosisRule<HostEvidence>): DiagnosisRule<HostEvidence> => ({
+  id,
+  find(evidence, openSymptoms) {
+    const crashed = listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
+      units.some(({ service, exit }) => service === 'zookeeper' && exit) ? [`zookeeper:${node}`] : [],
+    )
+    return find(evidence, new Set([...openSymptoms, ...crashed]))
+  },
+})
+
 /** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
 const isStarting = ({ seconds, log }: UnhealthyUnit): boolean =>
   seconds !== undefined && seconds < 90 && !logShowsPermanentFault(log)
@@ -150,6 +183,7 @@ const getLogWithoutNumbers = ({ log = '' }: Pick<UnhealthyUnit, 'log'>): string 
   log.replaceAll(/[\da-f.:-]*\d[\da-f]*/gi, '')
 
 export const listUnitRules = (...services: readonly DiagnosedServiceName[]): readonly DiagnosisRule<HostEvidence>[] => [
+  alsoBetweenCrashes(ruleForUnits('out-of-heap', services, outOfHeap, () => '')),
   ruleForUnits('stopped', services, stopped),
   ruleForUnits('port-taken', services, portTaken),
   ruleForUnits('failing', services, failing, getLogWithoutNumbers),

@@ -1,6 +1,6 @@
 // From a unit's journal to how its process ended, in the words of systemd 219 and 252.
 import { describe, expect, test } from 'vitest'
-import { parseUnitJournal } from '../../../../src/cluster/host/unit-journal.ts'
+import { parseUnitJournal, quoteLastWords } from '../../../../src/cluster/host/unit-journal.ts'
 import fc from '../../../utils/fast-check.ts'
 import { probeLog } from './fake-host.ts'
 
@@ -161,4 +161,33 @@ test('whatever a journal holds, the quote is short and the numbers are sound', (
       expect(exit.secondsAgo).toBeGreaterThanOrEqual(0)
     }),
   )
+})
+
+test.each([
+  [
+    'java.lang.OutOfMemoryError: Java heap space',
+    [
+      '# java.lang.OutOfMemoryError: Java heap space',
+      '# -XX:OnOutOfMemoryError="kill -9 %p"',
+      '#   Executing /bin/sh -c "kill -9 4756"...',
+    ],
+  ],
+  [
+    'java.lang.OutOfMemoryError: Metaspace',
+    [
+      'java.lang.OutOfMemoryError: Metaspace',
+      'Exception: java.lang.OutOfMemoryError thrown from the UncaughtExceptionHandler in thread "main"',
+    ],
+  ],
+  ['Error: no main class', ['Error: no main class', 'Picked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError']],
+  [
+    'ERROR the log is closed',
+    [
+      'ERROR the log is closed',
+      '2027-01-05 10:00:00,000 [myid:1] - INFO  [main:PrepRequestProcessor@653] - Got user-level KeeperException',
+      'I0105 10:00:00.000000 42 http.cpp:1] Failed to find a framework',
+    ],
+  ],
+])('the last words are "%s", and not a later line with such a word', (error, lines) => {
+  expect(quoteLastWords(lines)).toBe(error)
 })
