@@ -29,6 +29,8 @@ export interface VolumeProblems {
   readonly silentActiveNodes: readonly string[]
   /** The services with a volume on an agent where no task may start. */
   readonly onDeactivated: readonly { readonly service: string; readonly node: string }[]
+  /** The SDK services whose znodes name volumes. */
+  readonly sdkServices?: readonly string[]
   readonly causes: readonly VolumeCause[]
   readonly waitingServices: readonly string[]
   /** True if a scheduler would destroy a volume. */
@@ -47,6 +49,7 @@ async function lookOnce(ctx: ClusterContext) {
     volumeCount: seen.volumes.length,
     silentNodes: seen.silent.map(({ node }) => node),
     silentActiveNodes: seen.silent.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node)),
+    sdkServices: [...new Set(bound.flatMap(({ kind, service }) => (kind === 'sdk' ? service : [])))],
     onDeactivated: bound.flatMap(({ service, volumes: keys }) =>
       deactivated.flatMap(({ key, node }) => (keys.includes(key) ? { service, node } : [])),
     ),

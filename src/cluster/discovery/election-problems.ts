@@ -3,7 +3,7 @@
 import { isIP, isIPv4 } from 'node:net'
 import type { Problem } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -20,6 +20,7 @@ import {
   listZookeeperServers,
   type NeededConnection,
 } from './election-survey.ts'
+import { findLeadingMaster } from './mesos-leader.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 const serviceNames = { zookeeper: 'ZooKeeper', mesos: 'Mesos', agent: 'Mesos agent' } as const
@@ -50,13 +51,28 @@ export async function findElectionProblems(
   const listKept = (service: ElectedService) =>
     survey.masters.filter(({ name }) => name !== scope.restarting && listRunning(survey, scope, service).includes(name))
   const portProblems = await Promise.all(listKept('zookeeper').map(master => findListenerProblems(ctx, survey, master)))
-  return [
+  const problems: readonly (Problem | FlagProblem)[] = [
     ...findWrongNames(survey, scope),
     ...findBlockedConnections(survey, scope),
     ...portProblems.flat(),
     ...scope.services.flatMap(service => findFolderProblems(survey, service, listRunning(survey, scope, service))),
     ...listKept('mesos').flatMap(master => findFlagProblems(survey, master)),
   ]
+  const [first] = problems
+  // `node restart` needs a leader, and that every other master could lead.
+  const isRestartAllowed =
+    first !== undefined &&
+    'variable' in first &&
+    problems.every(problem => 'variable' in problem && problem.node === first.node) &&
+    (await findLeadingMaster(ctx).then(Boolean, () => false))
+  return problems.map(problem => ('variable' in problem ? suggestCorrectingFlags(problem, isRestartAllowed) : problem))
+}
+
+/** Is cured by a restart of the Mesos master with another value. */
+interface FlagProblem {
+  readonly message: string
+  readonly node: NodeName
+  readonly variable: string
 }
 
 /** Returns notes on what the survey could not find out about these masters and the agents. */
@@ -126,7 +142,7 @@ function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnec
 }
 
 /** Makes one problem of all connections that fail in the same way. */
-function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): readonly Problem[] {
+function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): readonly (Problem | FlagProblem)[] {
   const { masters, services, restarting: toRestart } = scope
   const nodes = new Set([...masters, ...survey.agents])
   const blockedLinks = survey.connections.flatMap(connection => {
@@ -145,11 +161,11 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
   return groupBy(linkGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, items }) => {
     const { sources, to, isByFlag, what, failure: failureText } = first
     const firewallSuspectNodes = sources.length === 1 ? [...sources, to] : [to]
+    const message = `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(items.map(({ to }) => to))}: ${failureText}`
+    if (isByFlag) return { message, node: to, variable: 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP' }
     return {
-      message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(items.map(({ to }) => to))}: ${failureText}`,
-      suggestion: isByFlag
-        ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
-        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(firewallSuspectNodes, shell`iptables-save`)}`,
+      message,
+      suggestion: suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(firewallSuspectNodes, shell`iptables-save`)}`,
     }
   })
 }
@@ -239,11 +255,15 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, run
 }
 
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
-function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly Problem[] {
+function findFlagProblems(
+  { masters, reports }: ElectionSurvey,
+  master: ElectionCandidate,
+): readonly (Problem | FlagProblem)[] {
   const { name, flags } = master
   const buildProblem = (envVarName: string, problemPhrase: string) => ({
     message: `Mesos on ${name} ${problemPhrase}`,
-    suggestion: suggestCorrectingFlags(name, envVarName),
+    node: name,
+    variable: envVarName,
   })
   const configuredQuorum = Number(flags.quorum)
   const expectedQuorum = getQuorumSize(masters.length)
@@ -252,7 +272,7 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   const unresolvedZkHosts = zkServers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
-  const problems: Problem[] = []
+  const problems: (Problem | FlagProblem)[] = []
   if (configuredQuorum > 0 && configuredQuorum !== expectedQuorum)
     problems.push(buildProblem('MESOS_QUORUM', `has a quorum of ${configuredQuorum}, not ${expectedQuorum}`))
   if (only && only.name !== name) problems.push(buildProblem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
@@ -264,8 +284,12 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   return problems
 }
 
-const suggestCorrectingFlags = (nodeName: NodeName, envVarName: string): Suggestion =>
-  suggest`correct ${envVarName} on ${nodeName}, then restart it:  dcosctl node restart ${nodeName} --reason '…'`
+const suggestCorrectingFlags = ({ message, node, variable }: FlagProblem, isRestartAllowed: boolean): Problem => ({
+  message,
+  suggestion: isRestartAllowed
+    ? suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node} --reason '…'`
+    : suggest`correct ${variable} on ${node}, then restart its Mesos, one master at a time:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${dcosUnits.mesosMaster}`)}`,
+})
 
 const groupBy = <T>(items: readonly T[], getKey: (item: T) => unknown) =>
   [...Map.groupBy(items, item => JSON.stringify(getKey(item))).values()].flatMap(group =>

@@ -74,6 +74,20 @@ describe('an SDK service', unless(labUnavailable({ s3: false }) ?? realMesosMiss
     await untilServiceIsComplete(lab, name)
   })
 
+  test('whose app was deleted by mistake comes back with its volumes, by the first advice', async () => {
+    const volumes = await listPodVolumes(lab, name)
+    expect((await operator.dcosctl(['backup'])).exit).toBe(0)
+    await askMarathon(lab, 'DELETE', `/v2/apps/${name}`)
+    await expect.poll(() => dcosctl('status'), patiently).toContain(`Mesos has lost the scheduler of ${name}`)
+    const [, restore] =
+      /Try this: \* [^*]*? dcosctl (restore \S+ --only service:\S+)/.exec(await dcosctl('status')) ?? []
+
+    expect(await dcosctl(`${restore} --confirm lab`)).toContain('finished')
+
+    await untilServiceIsComplete(lab, name)
+    expect(await listPodVolumes(lab, name)).toEqual(volumes)
+  })
+
   test('whose app was deleted is cleaned up by following the refusal', async () => {
     await askMarathon(lab, 'DELETE', `/v2/apps/${name}`)
     const cleanUp = `frameworks cleanup ${name} --reason gone`

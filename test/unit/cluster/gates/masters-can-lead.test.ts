@@ -225,3 +225,20 @@ test('only the gate that has just passed repeats its answer', async () => {
   vi.advanceTimersByTime(20_000)
   expect((await verdictOf(fake, check)).well).toBe(false)
 })
+
+test.each([
+  [['m2'], 'standby', 'dcosctl node restart m2'],
+  [['m2', 'm3'], 'standby', 'systemctl restart --no-block dcos-mesos-master'],
+  [['m2'], 'all standby', 'systemctl restart --no-block dcos-mesos-master'],
+])(
+  'with a wrong flag on %j (%s), the restart that is advised is one that would not be refused',
+  async (wrong, state, advice) => {
+    const fake = fakeContext({ agents: 1 })
+    for (const name of wrong) fake.node(name).masterFlags = { quorum: '3' }
+    if (state === 'all standby') fake.node('m1').mesos = 'standby'
+
+    const [check] = await runHealthChecks(fake.ctx, selectHealthChecks('masters-can-lead', false))
+
+    expect(String(check?.next[0])).toContain(advice)
+  },
+)
