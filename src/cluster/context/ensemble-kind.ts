@@ -12,6 +12,7 @@ import {
   verifyAddressOfChangingMember,
   verifyMemberIdentity,
 } from '../ensemble/identity.ts'
+import { lacksPeers } from '../ensemble/member-faults.ts'
 import { getServerManager, inspectMember } from '../ensemble/server.ts'
 import type { ServerManager } from '../ensemble/server-manager.ts'
 import { suggestMovingData } from '../host/next-boot.ts'
@@ -55,7 +56,9 @@ export function assertSudoIsOn({ file }: ContextWithClusterFile, operationLabel:
 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   knowsAllServers: ({ file: { members = [] }, setupAtLogin }) =>
-    [...(setupAtLogin?.values() ?? [])].every(setup => describeSettingsDifference(setup, members) === undefined),
+    [...(setupAtLogin?.values() ?? [])].every(
+      setup => setup.myidProblem || lacksPeers(setup, members) || !describeSettingsDifference(setup, members),
+    ),
   lagSuggestion: suggest`look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3`,
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, nodeName) => hosts.host(nodeName),

@@ -8,6 +8,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getEnsembleMember } from '../context/ensemble-kind.ts'
 import { type InspectedMemberHost, ignoreUnreadable } from '../ensemble/installation.ts'
+import { findMemberFault, type MemberFault } from '../ensemble/member-faults.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
 import { inspectMember } from '../ensemble/server.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
@@ -19,6 +20,17 @@ export const inspectMemberHost = async (ctx: ClusterContext, memberName: NodeNam
 /** Replaces what the login has read. @throws UnreadableZookeeperSettingsError */
 export async function rereadMemberSetup(ctx: ClusterContext, memberName: NodeName): Promise<void> {
   ctx.setupAtLogin?.set(memberName, await inspectMemberHost(ctx, memberName))
+}
+
+/** Reads the settings again if the login has found a fault, which may have been mended since. */
+export async function fetchMemberFault(ctx: ClusterContext, memberName: NodeName): Promise<MemberFault | undefined> {
+  const { members = [] } = ctx.file
+  const member = members.find(({ name }) => name === memberName)
+  if (!member) return undefined
+  await ctx.hosts.host(memberName)
+  const findFault = () => findMemberFault(member, ctx.setupAtLogin?.get(memberName), members)
+  if (findFault()) await rereadMemberSetup(ctx, memberName)
+  return findFault()
 }
 
 /** A restart may bring another container, zoo.cfg and JVM options, which can only be read once the server is up. */

@@ -14,6 +14,7 @@ import { getClusterKindAdapter } from '../context/kind.ts'
 import { nodeFactSchema, parseNodeFacts } from '../host/node-facts.ts'
 import { buildNodeFactsScript } from '../host/node-facts-script.ts'
 import { runAsRootOnNode } from './node.ts'
+import { isStray } from './stray-members.ts'
 
 const nodeRecordSchema = z.object({
   at: z.iso.datetime(),
@@ -56,7 +57,9 @@ export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Prom
   const nodeAddress = ctx.nodes.get(node)?.address ?? node
   const facts = parseNodeFacts(factsScriptOutput, nodeAddress, hashSecret)
   if (!facts) throw new OperationError(`${node} did not report all its settings`)
-  return { at: new Date().toISOString(), address: nodeAddress, keyId: hashSecret('key id'), ...facts }
+  // A server that has lost its id or its peers may well listen.
+  const isHealthy = facts.isHealthy && !isStray(ctx, node) && ctx.setupAtLogin?.get(node)?.myidProblem === undefined
+  return { at: new Date().toISOString(), address: nodeAddress, keyId: hashSecret('key id'), ...facts, isHealthy }
 }
 
 const getRecordFile = (stateFolder: string, node: NodeName): string =>

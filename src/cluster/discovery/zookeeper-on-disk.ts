@@ -10,10 +10,11 @@ import { compareForElection, hasReadableMemberDisk, type MemberZxidOnDisk } from
 import { containsQuorum, isPlainMajority } from '../../plan/facts/quorum.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
-import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { listMasterNames } from '../context/cluster-context.ts'
 import { getMasterOrMemberNoun, getZookeeperServerSettings, isObserver, listZookeeperVoters } from '../context/kind.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
 import { isTransientOutage, provesServiceDown } from './outage.ts'
+import { isStray } from './stray-members.ts'
 import {
   fetchZookeeperState,
   getDataFolderVariables,
@@ -29,13 +30,13 @@ const idleTimeoutMs = 60_000
  * Returns each master's epoch and last zxid, sorted as in a leader election. Masters that can't be read come last, with
  * the reason.
  */
-export async function readMemberZxidsFromDisk(
-  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
-): Promise<readonly MemberZxidOnDisk[]> {
+export async function readMemberZxidsFromDisk(ctx: ZookeeperQueryContext): Promise<readonly MemberZxidOnDisk[]> {
   const memberDiskStates = await Promise.all(
     listMasterNames(ctx).map(async (memberName): Promise<MemberZxidOnDisk> => {
       try {
         const host = await ctx.hosts.host(memberName)
+        if (isStray(ctx, memberName))
+          return { name: memberName, why: 'it has a tree of its own, apart from the others' }
         const privateMountPath = ctx.setupAtLogin?.get(memberName)?.privatePath
         if (privateMountPath !== undefined) return { name: memberName, why: describePrivatePath(privateMountPath) }
         return { name: memberName, ...(await readMemberFromDisk(host, getZookeeperServerSettings(ctx, memberName))) }

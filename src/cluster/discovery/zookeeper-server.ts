@@ -22,9 +22,13 @@ import { type ClusterContext, listMasterNames, serviceNotRunningError } from '..
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
 import { sharePendingRequest } from './request-cache.ts'
+import { describeStray, isStray, noteWhetherStray } from './stray-members.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
 
-export type ZookeeperQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'survey' | 'file' | 'setupAtLogin'>
+export type ZookeeperQueryContext = Pick<
+  ClusterContext,
+  'hosts' | 'cache' | 'survey' | 'file' | 'setupAtLogin' | 'changingMembers'
+>
 
 const timeoutMs = 10_000
 
@@ -35,6 +39,12 @@ export class AwaitingQuorumError extends ZookeeperDownError {}
 
 /** With readonlymode.enabled, a server without a quorum answers `srvr`, but gives dcosctl no session. */
 export class ReadOnlyModeError extends AwaitingQuorumError {}
+
+/** The server serves a tree of its own, so for the ensemble it is down. */
+export class StrayServerError extends ZookeeperDownError {}
+
+export const strayServerError = (node: NodeName): StrayServerError =>
+  new StrayServerError(node, { what: describeStray(node), next: [suggest`see what to do:  dcosctl status`] })
 
 const quorumSuggestion = suggest`see why:  dcosctl check zookeeper-quorum`
 
@@ -47,6 +57,7 @@ export class ZookeeperUnaskableError extends NodeError {}
  */
 export async function fetchZookeeperState(ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> {
   const serverState = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
+  if (serverState.mode === 'standalone' && isStray(ctx, node)) throw strayServerError(node)
   if (serverState.mode !== 'read-only') return serverState
   const errorText = `ZooKeeper on ${node} is read-only, because it has no quorum`
   throw new ReadOnlyModeError(node, { what: errorText, next: [quorumSuggestion] })
@@ -57,11 +68,14 @@ export const fetchZookeeperStateEvenIfReadOnly = (
   ctx: ZookeeperQueryContext,
   node: NodeName,
 ): Promise<ZookeeperServerState> =>
-  sendSrvr(ctx, node).catch(async (error: unknown) => {
-    const hiddenLeaderState = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
-    if (hiddenLeaderState) return hiddenLeaderState
-    throw error
-  })
+  sendSrvr(ctx, node).then(
+    state => noteWhetherStray(ctx, node, state),
+    async (error: unknown) => {
+      const hiddenLeaderState = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
+      if (hiddenLeaderState) return hiddenLeaderState
+      throw error
+    },
+  )
 
 const sendSrvr = sharePendingRequest(
   (ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> =>

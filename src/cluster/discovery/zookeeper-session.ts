@@ -21,6 +21,8 @@ import { type ClusterContext, listMasterNames } from '../context/cluster-context
 import { getClusterKindAdapter, listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
+import { isStray } from './stray-members.ts'
+import { strayServerError } from './zookeeper-server.ts'
 import { openZookeeperSocket, ZookeeperHangsUpError } from './zookeeper-socket.ts'
 
 /**
@@ -66,6 +68,10 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
       name: masterName,
       async connect(timeoutMs: number) {
         const socket = await openZookeeperSocket(ctx, masterName, timeoutMs)
+        if (isStray(ctx, masterName)) {
+          socket.on('error', () => {}).destroy()
+          throw strayServerError(masterName)
+        }
         return login ? withSaslLogin(socket, login) : socket
       },
     })),

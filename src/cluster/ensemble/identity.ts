@@ -18,6 +18,7 @@ import {
   UnreadableZookeeperSettingsError,
   type ZookeeperSetup,
 } from './installation.ts'
+import { lacksPeers } from './member-faults.ts'
 import { findPendingLinkCommand } from './pending-link.ts'
 import { runsAsBeforeEdit } from './running-server.ts'
 import { inspectMember } from './server.ts'
@@ -51,7 +52,7 @@ export function describeSettingsDifference(
   clusterFileMembers: readonly EnsembleMember[],
 ): string | undefined {
   const { servers, pendingEdit: pendingEditReason } = setup
-  if (pendingEditReason !== undefined) return pendingEditReason
+  if ((pendingEditReason ?? setup.myidProblem) !== undefined) return pendingEditReason ?? setup.myidProblem
   if (setup.whySettingsAreUnknown !== undefined) return undefined
   const withId = clusterFileMembers.filter(({ id }) => id !== undefined)
   if (servers.length === withId.length && listKnownServers(setup, clusterFileMembers).length === withId.length) {
@@ -76,6 +77,7 @@ const suggestEarlierVolumes = ({ dataDir, dataLogDir = dataDir }: EnsembleMember
 /**
  * Checks that the machine's address, myid, folders and port match the cluster file, and returns its setup. Of a running
  * server, those count that it uses. Members may have been added or replaced, as long as it is the same ensemble.
+ * A machine with the member's address and folders may have lost either its id or its peers, but not both.
  * @throws DcosctlError REFUSED
  */
 export async function verifyMemberIdentity(
@@ -92,23 +94,27 @@ export async function verifyMemberIdentity(
       next: omitFalse(...suggestions),
     })
   const changed = expectedMember.container ? 'ensemble or its volumes have' : 'ensemble has'
+  const otherMember = clusterFileMembers.find(({ name }) => name !== expectedMember.name)
   const renewSuggestion = isPinnedByRun
     ? suggestAbandoningRun('if its container was replaced during this run, end the run, and begin again')
-    : prefixSuggestion(`if the ${changed} changed, `, suggestRenewingMembers(expectedMember))
+    : prefixSuggestion(`if the ${changed} changed, `, suggestRenewingMembers(otherMember ?? expectedMember))
   const pendingLinkOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
     runAs: inspectionUser === 'root' ? { user: expectedMember.runAs } : inspectionUser,
     timeoutMs: 30_000,
   }
-  const inspection = await inspectMember(host, expectedMember, inspectionUser).catch(async (error: unknown) => {
-    if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
-    const pendingLinkCommand = error.path && (await findPendingLinkCommand(host, error.path, pendingLinkOptions))
+  async function refuseIfSwitchWasCutOff(missingPath: string | undefined, reason: string): Promise<void> {
+    const pendingLinkCommand = missingPath && (await findPendingLinkCommand(host, missingPath, pendingLinkOptions))
     if (pendingLinkCommand)
       throw buildRefusalError(
-        `A switch of versions was cut off on ${expectedMember.name} while it moved files: ${error.message}.`,
+        `A switch of versions was cut off on ${expectedMember.name} while it moved files: ${reason}.`,
         suggest`put the link to them in place, as root on ${expectedMember.name}:  ${pendingLinkCommand}`,
         'then repeat this command',
       )
+  }
+  const inspection = await inspectMember(host, expectedMember, inspectionUser).catch(async (error: unknown) => {
+    if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
+    await refuseIfSwitchWasCutOff(error.path, error.message)
     throw buildRefusalError(
       `The machine that answers as ${expectedMember.name} can't be identified: ${error.message}.`,
       inspectionUser === 'login' &&
@@ -120,24 +126,42 @@ export async function verifyMemberIdentity(
       renewSuggestion,
     )
   })
-  const { addresses, process, pendingEdit: pendingEditReason } = inspection
-  const settingsDifference = describeSettingsDifference(inspection, clusterFileMembers)
-  const checkSameEnsemble = async () =>
+  const { addresses, process, myid, myidProblem, pendingEdit: pendingEditReason } = inspection
+  const { id, dataDir, clientPort } = expectedMember
+  if (myidProblem !== undefined && myid === undefined) await refuseIfSwitchWasCutOff(`${dataDir}/myid`, myidProblem)
+  const asMember = { ...inspection, myid: id, myidProblem: undefined }
+  const settingsDifference = describeSettingsDifference(asMember, clusterFileMembers)
+  const hasOurPeers =
+    addresses.length > 0 && listKnownServers(asMember, clusterFileMembers).length > clusterFileMembers.length / 2
+  const hasOnlyLostPeers =
+    addresses.length > 0 &&
+    id !== undefined &&
+    (myid ?? inspection.unusedMyid) === id &&
+    inspection.servers.every(server => server.id === id)
+  const isEditPending =
     pendingEditReason !== undefined ||
-    (addresses.length > 0 && listKnownServers(inspection, clusterFileMembers).length > clusterFileMembers.length / 2) ||
-    (process !== undefined &&
+    (settingsDifference !== undefined &&
+      !hasOurPeers &&
+      process !== undefined &&
       !inspection.container &&
-      runsAsBeforeEdit(host, inspectionUser, process, expectedMember, inspection))
-  const activeSetup = pendingEditReason ? { ...inspection, clientPort: expectedMember.clientPort } : inspection
+      (await runsAsBeforeEdit(host, inspectionUser, process, expectedMember, inspection)))
+  // The client port may have been in a server line.
+  const keepsPort = pendingEditReason !== undefined || (hasOnlyLostPeers && inspection.clientPort === undefined)
+  const activeSetup = {
+    ...(hasOnlyLostPeers || (hasOurPeers && myidProblem !== undefined) ? asMember : inspection),
+    ...(keepsPort && { clientPort }),
+  }
   const mismatchMessages = omitFalse(
     ...(await compareWithMember(host, inspectionUser, expectedMember, activeSetup)),
-    settingsDifference !== undefined && !(await checkSameEnsemble()) && settingsDifference,
+    settingsDifference !== undefined && !(hasOurPeers || hasOnlyLostPeers || isEditPending) && settingsDifference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
       !addresses.includes(expectedMember.address) &&
       `its address is ${addresses.join(' ')}, not ${expectedMember.address}`,
   )
-  if (mismatchMessages.length === 0) return inspection
+  const stillHasPeers = isEditPending && lacksPeers(inspection, clusterFileMembers)
+  const verifiedSetup = stillHasPeers ? { ...inspection, pendingEdit: settingsDifference } : inspection
+  if (mismatchMessages.length === 0) return verifiedSetup
   throw buildRefusalError(
     `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatchMessages.join('; ')}.`,
     renewSuggestion,
@@ -161,5 +185,7 @@ export async function verifyAddressOfChangingMember(
     throw refusedError(
       `The machine that answers as ${changingMember.name} has the address ${addresses.join(' ')}, not ${changingMember.address}.`,
     )
-  return inspectMember(host, changingMember, inspectionUser).catch(ignoreUnreadable)
+  const setup = await inspectMember(host, changingMember, inspectionUser).catch(ignoreUnreadable)
+  if (setup?.myidProblem === undefined) return setup
+  return setup.myid === undefined ? undefined : { ...setup, myidProblem: undefined }
 }

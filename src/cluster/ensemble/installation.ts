@@ -41,6 +41,10 @@ export interface ZookeeperSetup {
   /** The `server.N` lines of the configuration. Empty for a standalone server. */
   readonly servers: readonly ZooCfgServer[]
   readonly myid: number | undefined
+  /** What the file `myid` holds although the server is standalone. Read only for a member with an id. */
+  readonly unusedMyid?: number | undefined
+  /** Set if the file `myid` is missing, or does not hold the member's id. */
+  readonly myidProblem?: string | undefined
   readonly dataDir: string
   readonly dataLogDir: string
   /** The plain client port, or undefined if the server has only a TLS port. */
@@ -128,6 +132,8 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', pathInZooCfg: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
   readonly knownMember?: EnsembleMember | undefined
+  /** The member that it should be, if there is a cluster file. */
+  readonly expected?: Pick<EnsembleMember, 'id' | 'dataDir'> | undefined
 }
 
 /**
@@ -137,7 +143,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 export async function readInstallation(
   host: ScriptHost,
   inspectAs: InspectionUser,
-  { user, config: zooCfgPath, process, unit, resolvePath, knownMember, readFile, knownFiles }: Source,
+  { user, config: zooCfgPath, process, unit, resolvePath, knownMember, expected, readFile, knownFiles }: Source,
 ): Promise<ZookeeperSetup> {
   const options = {
     purpose: "reading ZooKeeper's settings",
@@ -184,8 +190,7 @@ export async function readInstallation(
   const isStandalone = knownMember
     ? knownMember.id === undefined
     : zooCfgServers.length <= 1 && zooCfg.get('standaloneEnabled')?.toLowerCase() !== 'false'
-  const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
-  if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
+  const { myid, ...myidFacts } = await readServerId(readMyid, { dataDir, isStandalone }, expected)
   const checkLogUnwritable = async () => {
     const args = [`${dataLogDir ?? dataDir}/version-2`]
     return (await host.run('[ -d "$1" ] && [ ! -w "$1" ] && printf closed', { ...options, args })).stdout === 'closed'
@@ -196,7 +201,8 @@ export async function readInstallation(
     inspectAs === 'root' &&
     privatePath === undefined &&
     (await checkLogUnwritable())
-  const ownServerLine = zooCfgServers.find(({ id }) => isStandalone || id === myid)
+  const ownServerLine =
+    zooCfgServers.find(({ id }) => isStandalone || id === myid) ?? zooCfgServers.find(({ id }) => id === expected?.id)
   const clientHost = ownServerLine?.clientHost ?? normalizeHost(zooCfg.get('clientPortAddress') ?? '')
   const secureClientHost = normalizeHost(zooCfg.get('secureClientPortAddress') ?? '')
   return {
@@ -205,6 +211,7 @@ export async function readInstallation(
     settings: zooCfg,
     servers: isStandalone ? [] : zooCfgServers,
     myid,
+    ...myidFacts,
     dataDir,
     dataLogDir: dataLogDir ?? dataDir,
     clientPort: ownServerLine?.clientPort ?? (Number(zooCfg.get('clientPort')) || undefined),
@@ -219,6 +226,26 @@ export async function readInstallation(
   }
 }
 
+/** @throws UnreadableZookeeperSettingsError, unless the id is only missing in the folder where a member should have it */
+async function readServerId(
+  readMyidFile: () => Promise<string>,
+  { dataDir, isStandalone }: { readonly dataDir: string; readonly isStandalone: boolean },
+  expected: Source['expected'],
+): Promise<Pick<ZookeeperSetup, 'myid' | 'unusedMyid' | 'myidProblem'>> {
+  if (isStandalone && expected?.id === undefined) return { myid: undefined }
+  const text = await readMyidFile().catch(keepUnreadable)
+  const id = typeof text === 'string' ? Number.parseInt(text, 10) : Number.NaN
+  if (isStandalone) return { myid: undefined, unusedMyid: id }
+  if (!Number.isNaN(id)) {
+    const isOther = expected?.id !== undefined && id !== expected.id
+    return { myid: id, ...(isOther && { myidProblem: `its myid is ${id}, not ${expected.id}` }) }
+  }
+  const error = text instanceof Error ? text : new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
+  const isMissing = typeof text === 'string' || /\(No such file[^)]*\)$/.test(text.message)
+  if (!isMissing || expected?.id === undefined || expected.dataDir !== dataDir) throw error
+  return { myid: undefined, myidProblem: error.message }
+}
+
 /**
  * Reads the configuration of a running ZooKeeper process.
  * @throws UnreadableZookeeperSettingsError
@@ -227,7 +254,7 @@ export const readSetupOfProcess = (
   host: ScriptHost,
   inspectionUser: InspectionUser,
   process: ZookeeperProcess,
-  known?: Pick<Source, 'knownMember' | 'knownFiles'>,
+  known?: Pick<Source, 'knownMember' | 'expected' | 'knownFiles'>,
 ): Promise<ZookeeperSetup> =>
   readInstallation(host, inspectionUser, {
     ...process,
@@ -268,7 +295,9 @@ export async function inspectServerOnHost(
     (!pathInZooCfg.startsWith('/') && clusterFilePaths[settingName]) || resolve(config, '..', pathInZooCfg)
   const otherProcesses: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(candidate => candidate.user === user)) {
-    const setup = await readSetupOfProcess(host, inspectionUser, process, { knownFiles }).catch(keepUnreadable)
+    const setup = await readSetupOfProcess(host, inspectionUser, process, { knownFiles, expected: member }).catch(
+      keepUnreadable,
+    )
     if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) otherProcesses.push({ process, setup })
     else
       return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), ...hostFacts, process }
@@ -278,7 +307,7 @@ export async function inspectServerOnHost(
     if (runningSetup) return { ...runningSetup, ...hostFacts, process }
   }
   const unexpectedUser = processes.find(candidate => candidate.user !== user && candidate.config === config)?.user
-  const diskSource = { user, config, unit: member.unit, resolvePath, knownFiles }
+  const diskSource = { user, config, unit: member.unit, resolvePath, knownFiles, expected: member }
   const diskSetup = await readInstallation(host, inspectionUser, diskSource)
   return { ...diskSetup, ...hostFacts, process: undefined, otherUser: unexpectedUser }
 }
@@ -295,7 +324,10 @@ async function followEdit(
     setup instanceof Error ? setup.message : (await compareWithMember(host, inspectAs, member, setup)).join('; ')
   const diskSetup = setup instanceof Error ? { dynamicConfig: setup.path } : setup
   if (mismatchText === '' || !(await runsAsBeforeEdit(host, inspectAs, process, member, diskSetup))) return undefined
-  return { ...(await readSetupOfProcess(host, inspectAs, process, { knownMember: member })), pendingEdit: mismatchText }
+  return {
+    ...(await readSetupOfProcess(host, inspectAs, process, { knownMember: member, expected: member })),
+    pendingEdit: mismatchText,
+  }
 }
 
 /** Returns how the id, folders and port differ from the cluster file. A link may lead to a folder, as after an upgrade. */

@@ -18,9 +18,10 @@ import {
 } from '../dcos/exhibitor.ts'
 import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
 import { isTransientOutage, provesServiceDown } from '../discovery/outage.ts'
+import { isStray } from '../discovery/stray-members.ts'
 import { suggestZookeeperFix } from '../discovery/zookeeper-members.ts'
 import { isTlsRefused, probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
-import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
+import { fetchZookeeperState, StrayServerError } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
 export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
@@ -32,6 +33,7 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
       try {
         return { name: serverName, mode: (await fetchZookeeperState(ctx, serverName)).mode }
       } catch (error) {
+        if (error instanceof StrayServerError) return { name: serverName, mode: 'standalone' }
         const isServerStateUnknown = !provesServiceDown(error)
         const errorRemedy = isServerStateUnknown ? findErrorSuggestion(error) : undefined
         return { name: serverName, reason: errorMessage(error), isUnknown: isServerStateUnknown, remedy: errorRemedy }
@@ -47,9 +49,9 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const expectedQuorum = masters.length === 1 ? 'one server, standalone' : `one leader and ${voterCount - 1} followers`
   const wanted = knowsAllServers ? expectedQuorum : 'every server in the quorum'
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
-  if (!knowsAllServers && standaloneNames.length > 0 && rows.length > 1) {
+  if (standaloneNames.length > 0 && (rows.length > 1 || standaloneNames.some(name => isStray(ctx, name)))) {
     const standaloneText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
-    return { well: false, saw: standaloneText, wanted, remedy: await suggestZookeeperFix(ctx, []) }
+    return { well: false, saw: standaloneText, wanted, remedy: suggest`see what to do:  dcosctl status` }
   }
   if (out.length === 0 && leaders.length === 1) {
     const observersText = observers.map(({ name }) => `, ${name} observes`).join('')

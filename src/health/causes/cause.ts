@@ -6,6 +6,7 @@ import type { TaskFailure } from '../../clients/marathon/failed-tasks.ts'
 import { buildSudoExecCommand, dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
 import type { RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import type { MemberFault } from '../../cluster/ensemble/member-faults.ts'
 import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackupRecord } from '../../runs/backup-command/record.ts'
@@ -43,6 +44,8 @@ export interface HostEvidence {
     Partial<Pick<MasterStatusRow, 'version' | 'mesos' | 'marathon'>>)[]
   /** Evidence from the masters, and from the agents that were inspected. */
   readonly nodes: ReadonlyMap<NodeName, QueryResult<NodeEvidenceWithClockOffset>>
+  /** The members whose settings lack their id or their peers. */
+  readonly memberFaults?: ReadonlyMap<NodeName, MemberFault> | undefined
   readonly run: RunEvidence | undefined
   /** The basic health checks that fail. */
   readonly failedChecks?: readonly FailedCheck[] | undefined
@@ -141,7 +144,8 @@ export function suggestRestart(suggestionLabel: string, failedUnit: UnhealthyUni
   const { node, service: serviceKind, unit } = failedUnit
   if (failedUnit.container) return suggest`${suggestionLabel}:  dcosctl node restart ${node} --reason '…'`
   if (unit === undefined) return `${suggestionLabel} on ${node}, the way it was started there`
-  return isDcosUnit(failedUnit)
+  // `node restart --service` leaves a stopped service alone.
+  return isDcosUnit(failedUnit) && failedUnit.state !== 'stopped'
     ? suggest`${suggestionLabel}:  dcosctl node restart ${node} --service ${services[serviceKind][0]}`
     : suggest`${suggestionLabel}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }

@@ -2,6 +2,7 @@
 import { type DiagnosedCause, unitFailingCauseId } from '../status/cluster-status.ts'
 import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
+import { memberCauseRules } from './members.ts'
 import { zookeeperMembersDisagreeRule } from './services.ts'
 
 /** For each basic check, the kinds of symptoms that it detects, and the rules that find the same as it does. */
@@ -16,6 +17,7 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'one-version': ['login'],
   'etcd-runs': [unitFailingCauseId],
   'hosts-answer': ['login'],
+  'settings-as-in-file': memberCauseRules.map(({ id }) => id),
   'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],
 }
 

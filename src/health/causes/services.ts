@@ -10,11 +10,10 @@ import {
   formatDisagreement,
   hasDivergedMembers,
   suggestDisagreementFix,
-  treeComparisonCheckId,
 } from '../../plan/facts/member-comparison.ts'
 import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts'
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
-import { getQueryValueIfAnswered, isStandaloneAmongOthers } from '../status/cluster-status.ts'
+import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
   type ClusterEvidence,
@@ -26,6 +25,7 @@ import {
   type UnhealthyUnit,
 } from './cause.ts'
 import { replicatedLogsLostRule } from './lost-masters.ts'
+import { memberCauseRules } from './members.ts'
 import { getServiceFailure, listUnitRules, ruleForUnits } from './units.ts'
 
 /** The command deletes nothing that has got a transaction meanwhile. */
@@ -83,19 +83,6 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], zookeeperUnit => {
  */
 const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence): Suggestion =>
   suggest`look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], shell`'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
-
-const zookeeperStandalone = ruleForUnits(
-  'zookeeper-standalone',
-  ['zookeeper'],
-  ({ label, node }, { masters: allMasters }) =>
-    allMasters.some(({ name, zookeeper }) => name === node && isStandaloneAmongOthers(zookeeper, allMasters)) && {
-      says: `${label} runs standalone: it has no server lines. The others never get what is written to it.`,
-      next: [
-        suggest`see what has changed, and give it its server lines back:  dcosctl node diff ${node}`,
-        suggest`then restart it, and see whether its data differs:  dcosctl check ${treeComparisonCheckId}`,
-      ],
-    },
-)
 
 /** Only a refusal of TLS comes with a remedy. Members that are refused alike are one cause. */
 const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
@@ -192,7 +179,7 @@ const agentTwice: DiagnosisRule = {
 
 export const zookeeperCauseRules: readonly DiagnosisRule<HostEvidence>[] = [
   zookeeperTlsRefused,
-  zookeeperStandalone,
+  ...memberCauseRules,
   wrongOwner,
   zookeeperLogEmpty,
   zookeeperDamaged,

@@ -5,9 +5,11 @@ import { type NodeCheckProblem, notMeasuredWarning } from '../../base/findings.t
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes, formatCount, formatFullList, formatShortList } from '../../base/text/format.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { findChangedSettings } from '../../cluster/discovery/changed-settings.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
+import { removeOtherReleaseAdvice } from '../../cluster/ensemble/class-path.ts'
 import { listLooseFolders } from '../../cluster/ensemble/container/inspect.ts'
 import { createContainerSuggestion, isContainerLost } from '../../cluster/ensemble/container/location.ts'
 import { hasContainers, suggestMovingToBindMounts } from '../../cluster/ensemble/container/refusals.ts'
@@ -77,8 +79,11 @@ const catchUpTimeoutSeconds = 3
 /** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
 const findLargeZnodesSuggestion = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
-const suggestAdding = (words: string, count: number): Suggestion =>
-  suggest`${words}:  dcosctl node add ${Array(count).fill('HOST')} --plan`
+/** `node add` refuses containers. */
+const suggestAdding = ({ file }: ClusterContext, words: string, count: number): Suggestion =>
+  hasContainers(file)
+    ? `${words}, in the containers' list of servers`
+    : suggest`${words}:  dcosctl node add ${Array(count).fill('HOST')} --plan`
 
 export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
@@ -88,7 +93,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'Members: each host matches the cluster file',
     category: 'nodes',
     severity: 'error',
-    why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed, or whose container is gone.",
+    why: "dcosctl can't back up or restore a member that it can't log in to, or whose address, port or folders have changed, or whose container is gone.",
     async ask({ inspectMembers, fetchSrvr, masters: memberNames }) {
       const messageIfHealthy = `${memberNames.length} of ${memberNames.length} are as in the cluster file`
       const wording = {
@@ -121,13 +126,19 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     needs: 'member-hosts',
     title: 'Members: their settings on the disk fit the cluster file',
     category: 'nodes',
-    why: 'Backups follow the running servers. Restarts, upgrades and restores are refused while zoo.cfg names other members, folders or another port.',
+    why: 'Backups follow the running servers. Restarts, upgrades and restores are refused while zoo.cfg names other members, folders or another port. A wrong myid, or a list without the other members, is an error.',
     async ask({ ctx, inspectMembers }) {
       await inspectMembers()
       const zooCfgDrift = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
       return zooCfgDrift
-        ? { well: false, saw: zooCfgDrift.summary, wanted, next: zooCfgDrift.suggestions }
+        ? {
+            well: false,
+            ...(zooCfgDrift.isFault && { severity: 'error' }),
+            saw: zooCfgDrift.summary,
+            wanted,
+            next: zooCfgDrift.suggestions,
+          }
         : { well: true, saw: 'no difference', wanted }
     },
   },
@@ -186,11 +197,11 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         wanted: '3, 5 or 7 voters',
       }
       if (voters.length === 1)
-        return { ...wording, well: false, severity: 'note', remedy: suggestAdding('add two members', 2) }
+        return { ...wording, well: false, severity: 'note', remedy: suggestAdding(ctx, 'add two members', 2) }
       if (isPlainMajority(voters))
         return voters.length % 2 === 1
           ? { ...wording, well: true }
-          : { ...wording, well: false, remedy: suggestAdding('make one an observer, or add a member', 1) }
+          : { ...wording, well: false, remedy: suggestAdding(ctx, 'make one an observer, or add a member', 1) }
       if (criticalVoters.length === 0) return { ...wording, well: true }
       return {
         well: false,
@@ -350,3 +361,14 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       version === undefined ? notMeasuredWarning('its version') : describeKnownDataLossBug(version),
   }),
 ]
+
+const { isBasic: _, ...oneRelease } = perMemberCheck(({ findMixedReleases }) => findMixedReleases())({
+  id: 'one-release',
+  title: 'ZooKeeper: one release is on its class path',
+  why: 'An archive that is unpacked over an installation leaves the old jars. Their names then decide which release runs, also after you go back.',
+  saw: () => 'on every member that runs',
+  wanted: 'the jars of one release',
+  remedy: removeOtherReleaseAdvice,
+  findProblem: mixedReleasesText => mixedReleasesText,
+})
+export const oneReleaseHealthCheck: HealthCheck = oneRelease

@@ -16,6 +16,7 @@ import { backupPossibleHealthCheck, restoreFinishedHealthCheck } from './backup-
 import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'
 import { electionHealthChecks } from './election.ts'
+import { oneReleaseHealthCheck } from './ensemble.ts'
 import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
 import { lossHealthChecks } from './losses.ts'
 import { maintenanceHealthChecks } from './maintenance.ts'
@@ -51,6 +52,7 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
     zookeeperInSyncHealthCheck,
     ...zookeeperLoadHealthChecks,
   ]),
+  { ...oneReleaseHealthCheck, needs: 'member-hosts' },
   { ...survivesRebootHealthCheck, needs: 'shell' },
   znodeSizeHealthCheck,
   ...markAllAsRequiringFeature('mesos', [

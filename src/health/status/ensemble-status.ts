@@ -2,6 +2,7 @@
 
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../../cluster/context/kind.ts'
+import { fetchMemberFault } from '../../cluster/discovery/ensemble.ts'
 import { enableLongerResponseCaching } from '../../cluster/discovery/request-cache.ts'
 import { findRunningSteps, listMembersThatRunSteps } from '../../cluster/discovery/running-steps.ts'
 import { fetchZookeeperStateEvenIfReadOnly } from '../../cluster/discovery/zookeeper-server.ts'
@@ -38,6 +39,7 @@ export async function getEnsembleStatus(
       name,
       address,
       server: query(`zookeeper ${name}`, () => fetchZookeeperStateEvenIfReadOnly(ctx, name)),
+      fault: query(`fault ${name}`, () => fetchMemberFault(ctx, name), shortMaxAgeMs).then(getQueryValueIfAnswered),
       host:
         listMastersWithShell(ctx).includes(name) &&
         query(`evidence ${name}`, () => collectNodeEvidence(ctx, name), shortMaxAgeMs),
@@ -54,6 +56,7 @@ export async function getEnsembleStatus(
   const diagnosis = await completeDiagnosis({
     masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
+    memberFaults: ctx.file.members && new Map(rows.flatMap(({ name, fault }) => (fault ? [[name, fault]] : []))),
     losses,
     hasBackupStore: ctx.file.store !== undefined,
     backup,

@@ -1,6 +1,13 @@
 // Asks the servers of a connection string for `init --connect`, before the cluster file is written.
 
-import { DcosctlError, errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
+import {
+  DcosctlError,
+  errorMessage,
+  findErrorSuggestion,
+  ignoreMissing,
+  refusedError,
+  usageError,
+} from '../../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { toAdviceWithFlags } from '../../clients/zookeeper/session/login-advice.ts'
@@ -11,6 +18,7 @@ import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/top
 import {
   AwaitingQuorumError,
   fetchZookeeperState,
+  StrayServerError,
   ZookeeperDownError,
   ZookeeperUnaskableError,
 } from '../../cluster/discovery/zookeeper-server.ts'
@@ -94,7 +102,9 @@ async function queryEveryServer(ctx: ClusterContext): Promise<readonly Connected
     ctx.file.masters.map(async ({ name, address }) => ({
       name,
       address,
-      mode: (await fetchZookeeperState(ctx, name)).mode,
+      mode:
+        (await ignoreMissing(fetchZookeeperState(ctx, name), error => error instanceof StrayServerError))?.mode ??
+        'standalone',
     })),
   )
   const errors = serverResults.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))

@@ -21,6 +21,7 @@ import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost, isWildcardAddress, isZooFlagOn, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
 import { type DiscoveredPorts, describeClientPorts } from './client-ports.ts'
+import { describeFormerMembership } from './known-ensembles.ts'
 import { type DiscoveredSshSettings, type DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 import {
   chooseEnsemble,
@@ -37,6 +38,8 @@ export interface DiscoveredEnsemble {
   readonly access: DiscoveredSshSettings
   /** True if the login user may not use sudo, but runs the servers. */
   readonly isWithoutSudo?: boolean
+  /** Set for a standalone server that has been one of several. */
+  readonly warning?: string | undefined
 }
 
 interface RunningServer extends ZookeeperSetup {
@@ -94,9 +97,11 @@ export async function discoverEnsemble(
   throwFirstLoginFailure(loginErrorByHost)
   const peerServerPromises = peerServerLines.map(async (peerLine, peerIndex) => {
     const peerHost = await hostPool.host(peerHostNames[peerIndex] ?? '')
+    const onPeerHost = await listServersOnHost(peerHost, as)
+    refuseIfPeerIsApart(host.name, peerHost.name, peerLine, onPeerHost.setups, firstServer.clientPort)
     return findServer(
       peerHost,
-      await listServersOnHost(peerHost, as),
+      onPeerHost,
       { as, usesTls },
       zookeeperSetup => matchesZooCfgServerLine(peerLine, zookeeperSetup),
       firstServer.clientPort,
@@ -122,7 +127,30 @@ export async function discoverEnsemble(
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
   for (const note of describePlainMesos(allServers.map(server => [server.hostname, server]))) log(note)
-  return { members, access: hostPool.access, isWithoutSudo }
+  const standalone = members.find(({ id }) => id === undefined)
+  const warning = standalone && (await describeFormerMembership(host, as, standalone))
+  return { members, access: hostPool.access, isWithoutSudo, warning }
+}
+
+/** Refuses if the server that should be this peer runs with no list or another id. It must not be suggested instead. */
+export function refuseIfPeerIsApart(
+  firstName: string,
+  peerName: string,
+  peerLine: ZooCfgServer,
+  setups: readonly ZookeeperSetup[],
+  clientPort: number | undefined,
+): void {
+  const setup = setups.find(candidate => hasClientPort(candidate, peerLine.clientPort ?? clientPort ?? 0))
+  if (!setup || setups.some(candidate => matchesZooCfgServerLine(peerLine, candidate))) return
+  const { myid, config, dataDir } = setup
+  const intro = `${firstName} lists ${peerName} as server ${peerLine.id}, but ZooKeeper there`
+  if (myid === undefined)
+    throw initRefusal(
+      `${intro} runs standalone. Clients may write to two trees.`,
+      `on ${peerName}: stop it, put the server lines back into ${config}, move version-2 out of each data folder, and start it`,
+    )
+  if (myid !== peerLine.id)
+    throw initRefusal(`${intro} has the myid ${myid}.`, `correct ${dataDir}/myid on ${peerName}, or the server lines`)
 }
 
 async function ownsAllServers(runningServers: readonly RunningServer[]): Promise<boolean> {

@@ -37,6 +37,8 @@ import {
   recoverClusterFileFromStore,
   writeClusterFileForReplacementEnsemble,
 } from './from-store.ts'
+import { describeEnsemblesInStore } from './known-ensembles.ts'
+import { openStoreOfFlag, type StoreSetting } from './store-flag.ts'
 import {
   parseZookeeperSecurityFlags,
   type ZookeeperSecurityFlags,
@@ -116,20 +118,26 @@ async function createClusterFile(
     if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, zkSecurity)
     throw usageError(`${firstHost} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
-  const { text, json } = clusterSetup
+  const { json } = clusterSetup
+  const warnings = 'findWarnings' in clusterSetup ? await clusterSetup.findWarnings(backups?.store) : []
+  const text = [clusterSetup.text, ...warnings].join('\n')
   const clusterFileParts = clusterSetup.formatClusterFile(name)
   const schemaPath = resolve(dcosctlFolder, 'runbooks/cluster-file.schema.json')
   const saveClusterFile = () => writeClusterFile(path, clusterFileParts, { schemaPath, backups, zookeeper: zkSecurity })
   if (!backups) {
     await saveClusterFile()
-    return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
+    return {
+      text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'),
+      ...(warnings.length > 0 && { notice: warnings.join('\n') }),
+      json,
+    }
   }
   await applyBackupSetup(backups, saveClusterFile)
   const report = await reportBackupSetup(backups)
   const config = path !== resolve('dcosctl.yaml') && path
   return {
     text: [text, report.text, suggest`Next, take the first backup:  dcosctl backup ${toFlags({ config })}`].join('\n'),
-    notice: report.text,
+    notice: [...warnings, report.text].join('\n'),
     json: { ...json, backups: report.json },
   }
 }
@@ -187,6 +195,10 @@ function setUpEnsemble(clusterFilePath: string, ensemble: DiscoveredEnsemble) {
     json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId, members },
     formatClusterFile: (clusterName?: string) => formatEnsembleClusterFile(ensemble, clusterId, clusterName),
     serverSettings: { members, ssh: toClusterFileSshSection(access) },
+    async findWarnings(store: StoreSetting | undefined) {
+      const ofStore = store ? await describeEnsemblesInStore(await openStoreOfFlag(store), members).catch(() => []) : []
+      return [ensemble.warning ?? [], ofStore].flat().flatMap(warning => wrapWithoutBreakingCommand(warning))
+    },
   }
 }
 

@@ -5,7 +5,7 @@ import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { openStore } from '../../cluster/context/open-store.ts'
 import { findMissingMount, readLocalMounts } from '../../store/mounts.ts'
-import { StoreError } from '../../store/store.ts'
+import { type Store, StoreError } from '../../store/store.ts'
 import { assertNoLeadingTilde, assertPathCreatable, assertWritableFolder, pathOrLinkExists } from './paths.ts'
 
 interface Bucket {
@@ -79,9 +79,12 @@ export async function assertStoreUsable(storeSetting: StoreSetting): Promise<voi
   await ((await pathOrLinkExists(directory)) ? assertWritableFolder(directory) : assertPathCreatable(directory))
 }
 
+export const openStoreOfFlag = (setting: StoreSetting): Promise<Store> =>
+  openStore({ store: 's3' in setting ? { s3: { prefix: '', region: 'us-east-1', ...setting.s3 } } : setting })
+
 async function checkBucket(bucketSettings: Bucket): Promise<void> {
   try {
-    const store = await openStore({ store: { s3: { prefix: '', region: 'us-east-1', ...bucketSettings } } })
+    const store = await openStoreOfFlag({ s3: bucketSettings })
     for await (const _ of store.list('')) break
   } catch (error) {
     if (!(error instanceof StoreError)) throw error

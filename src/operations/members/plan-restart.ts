@@ -8,6 +8,7 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember, listMembersWithoutUnit } from '../../cluster/context/ensemble-kind.ts'
 import { listZookeeperVoters } from '../../cluster/context/kind.ts'
+import { refuseIfStray } from '../../cluster/discovery/changed-settings.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -36,6 +37,7 @@ export async function getRolloutOptions(
   plannedChanges?: readonly MemberChanges[],
   isRepair = false,
 ): Promise<MemberRolloutOptions> {
+  refuseIfStray(ctx, memberNames)
   await assertEditsAreSafe(ctx, memberNames, plannedChanges)
   const [only, ...others] = listMasterNames(ctx)
   const isAlone = only !== undefined && others.length === 0

@@ -5,6 +5,8 @@ import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { readNodeNote, writeNodeNote } from '../../cluster/context/node-note.ts'
+import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
+import { describeMixedReleases, removeOtherReleaseAdvice } from '../../cluster/ensemble/class-path.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -26,7 +28,21 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
   }
 }
 
-export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
+export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...rest) => {
+  const verdict = await compareTraits(check, ctx, ...rest)
+  if (!verdict.well) return verdict
+  const mixed = await describeMixedReleases(
+    await ctx.hosts.host(check.node),
+    (await inspectMemberHost(ctx, check.node)).process,
+  )
+  if (mixed === undefined) return verdict
+  return {
+    ...verdict,
+    warning: [verdict.warning ?? [], `${check.node}: ${mixed}; ${removeOtherReleaseAdvice}`].flat().join('; '),
+  }
+}
+
+const compareTraits: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
   const wanted = 'the same options, ports, logins and log, and no other unit restarted'
   const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: info?.run })
   if (!note) return { well: true, saw: 'not compared, since it could not be asked before', wanted }

@@ -159,6 +159,24 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'ZooKeeper on m2 runs standalone',
     'dcosctl node diff m2',
   ],
+  'wrong-myid': [
+    {
+      ...zookeeperOfM2({ state: 'stopped' }),
+      memberFaults: new Map([['m2', { kind: 'myid', reason: 'its myid is 3, not 2', remedy: 'write 2' }]]),
+    },
+    "m2 can't join the others: its myid is 3, not 2",
+    'write 2\nthen restart it:  dcosctl node exec m2 --sudo -- systemctl restart',
+  ],
+  'out-of-heap': [
+    zookeeperOfM2({ state: 'restarting', log: 'java.lang.OutOfMemoryError: Java heap space' }),
+    'ZooKeeper on m2 runs out of heap',
+    "raise Java's -Xmx on m1, m2 and m3",
+  ],
+  'no-offers': [
+    apps({ unhealthy: ['/web'], withoutOffers: [{ appId: '/web', why: '/web gets no offers', remedy: 'raise it' }] }),
+    '/web gets no offers',
+    'raise it',
+  ],
   'etcd-unhealthy': [{ unhealthyEtcdNode: 'm1' }, 'etcd on m1 reports that it is not healthy', 'etcdctl alarm list'],
   'tasks-failing': [
     { taskFailures: [taskFailure] },
@@ -721,4 +739,34 @@ test.each([
   const found = diagnoseEnsemble({ ...healthy, ...zookeeperOfM2({ unit }, { trouble: 'a strange answer' }) })
 
   expect(found).toMatchObject([{ id: 'unexplained', next: [hint] }])
+})
+
+test('a full heap is named also while the server serves between two crashes', () => {
+  const log = 'java.lang.OutOfMemoryError: Java heap space'
+  const idsWith = (text: string) => ids(zookeeperOfM2({ log: text, exit: crashingDns.exit }, { value: 'follower' }))
+
+  expect([idsWith(log), idsWith('java.lang.OutOfMemoryError: unable to create native thread')]).toEqual([
+    ['out-of-heap'],
+    [],
+  ])
+})
+
+test('a deployment that waits for Mesos is not rolled back', () => {
+  const stuck = { id: 'd1', since: '2026-11-19T14:07:00Z', apps: ['/web'], why: 'a quota', lastGoodBackup: 'OLD' }
+
+  expect(next(apps({ stuck: [{ ...stuck, remedy: 'raise it' }] }))).toBe('raise it\nthen look again:  dcosctl status')
+})
+
+test('an SDK service whose app is gone is first brought back, if there is a backup', () => {
+  const volumes = { volumeCount: 3, silentNodes: [], silentActiveNodes: [], onDeactivated: [], waitingServices: [] }
+  const lost = {
+    ...frameworks({}, { id: 'F2', name: 'data/db', canLaunchTasks: false }),
+    volumes: { ...volumes, causes: [], sdkServices: ['data/db'] },
+  }
+  const first = (changes: Partial<ClusterEvidence>) => String(causes({ ...lost, ...changes })[0]?.next[0])
+
+  expect(first(apps({ all: 1 }))).toContain(`dcosctl restore ${backup} --only service:/data/db`)
+  expect(first({ backup: { value: { ...backups, appsBefore: { backup: 'OLD', count: 3 } } } })).toContain('restore OLD')
+  expect(first(apps({ schedulers: ['/data/db'] }))).toContain('frameworks list')
+  expect(first({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('frameworks list')
 })

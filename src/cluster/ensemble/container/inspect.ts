@@ -51,6 +51,7 @@ async function readOwnSetup(
   container: Container,
   config: string,
   process: ZookeeperProcess | undefined,
+  expected?: EnsembleMember,
 ): Promise<ZookeeperSetup> {
   const { runtime, id, name, workingFolder } = container
   const readFile = async (path: string) => {
@@ -65,7 +66,7 @@ async function readOwnSetup(
     throw new UnreadableZookeeperSettingsError(`${path} can't be read in the container ${name}`)
   }
   const resolvePath = (_: string, path: string) => resolve('/', process?.cwd ?? workingFolder, path)
-  return readInstallation(host, inspectionUser, { user: '', config, process, resolvePath, readFile })
+  return readInstallation(host, inspectionUser, { user: '', config, process, resolvePath, readFile, expected })
 }
 
 /** @throws UnreadableZookeeperSettingsError if the host can't reach the data */
@@ -173,7 +174,14 @@ export async function inspectServerInContainer(
   const listedProcess = containedProcesses.find(({ containerId }) => containerId === container.id)
   const process = listedProcess && { ...listedProcess, image: { runtime: reference.runtime, id: container.imageId } }
   try {
-    const ownSetup = await readOwnSetup(host, inspectionUser, container, process?.config ?? member.config, process)
+    const ownSetup = await readOwnSetup(
+      host,
+      inspectionUser,
+      container,
+      process?.config ?? member.config,
+      process,
+      member,
+    )
     const setup = { ...toHostView(container, ownSetup), ...hostFacts, process }
     return reference.published === false ? withUnpublishedPorts(setup) : setup
   } catch (error) {

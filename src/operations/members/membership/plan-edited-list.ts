@@ -12,6 +12,7 @@ import {
   suggestRenewingMembers,
 } from '../../../cluster/ensemble/identity.ts'
 import { compareWithMember, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
+import { lacksPeers } from '../../../cluster/ensemble/member-faults.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { MemberEdit } from '../../../plan/actions/membership.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -36,7 +37,8 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
   await Promise.allSettled(members.map(({ name }) => ctx.hosts.host(name)))
   for (const { name } of members) {
     const memberSetup = ctx.setupAtLogin?.get(name)
-    if (!memberSetup || memberSetup.pendingEdit !== undefined) continue
+    if (!memberSetup || (memberSetup.pendingEdit ?? memberSetup.myidProblem) !== undefined) continue
+    if (lacksPeers(memberSetup, members)) continue
     const { servers } = memberSetup
     if (describeSettingsDifference(memberSetup, members) !== undefined) return memberSetup
     // The cluster file has no groups.

@@ -5,7 +5,7 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import type { EnsembleMember } from '../../../cluster/config/schema.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-settings.ts'
+import { refuseIfSettingsChanged, refuseIfStray } from '../../../cluster/discovery/changed-settings.ts'
 import { refuseForContainers } from '../../../cluster/ensemble/container/refusals.ts'
 import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
@@ -30,6 +30,10 @@ export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly
   assertSudoIsOn(ctx, 'A change of members')
   const { members = [] } = ctx.file
   const memberRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
+  refuseIfStray(
+    ctx,
+    memberRoles.flatMap(({ node, role }) => (role === 'is stopped' && leavingNodes.includes(node) ? [] : node)),
+  )
   const leaderMember = memberRoles.find(({ role }) => role === 'leader' || role === 'standalone')
   if (!leaderMember)
     throw refusedError(
@@ -45,8 +49,9 @@ export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly
       return isServing(roleEntry) || isWaitingForNewList ? [[node, setup] as const] : []
     }),
   )
-  for (const [node, { pendingEdit: pendingCfgEdit, servers, settings }] of setupByNode) {
-    if (pendingCfgEdit !== undefined && !leavingNodes.includes(node)) await refuseIfSettingsChanged(ctx)
+  for (const [node, { pendingEdit: pendingCfgEdit, myidProblem, servers, settings }] of setupByNode) {
+    if ((pendingCfgEdit ?? myidProblem) !== undefined && !leavingNodes.includes(node))
+      await refuseIfSettingsChanged(ctx)
     if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => /\||;.*;/.test(line) || !electionPort))
       throw refusedError(
         `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,

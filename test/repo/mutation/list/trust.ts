@@ -30,8 +30,8 @@ export const trustMutations: readonly Mutation[] = [
     name: 'identity/member',
     rule: 'A member of an ensemble must be the one in the cluster file.',
     file: 'src/cluster/ensemble/identity.ts',
-    find: 'if (mismatchMessages.length === 0) return inspection',
-    replace: 'return inspection',
+    find: 'if (mismatchMessages.length === 0) return verifiedSetup',
+    replace: 'return verifiedSetup',
     tests: ['test/unit/cluster/ensemble/identity.test.ts'],
   },
   {

@@ -92,7 +92,10 @@ test('files behind private mounts are named, and are not copied', async () => {
   expect(await discoverEnsembleFacts(all.ctx, 'api')).toMatchObject({ from: 'zk2' })
 })
 
-const standalone = (lines: string) => ({ files: { '/etc/zoo.cfg': `clientPort=2181\n${lines}` } })
+const serverLines = [1, 2, 3].map(id => `server.${id}=zk${id}:2888:3888`).join('\n')
+const settings = (lines: string) => ({
+  files: { '/etc/zoo.cfg': `clientPort=2181\n${serverLines}\n${lines}`, '/data/myid': '2', '/tmp/zookeeper/myid': '2' },
+})
 
 test.each<[string, Partial<FakeMember>]>([
   ['error zookeeper-quorum: zk2 is not in the quorum', { process: undefined }],
@@ -104,8 +107,8 @@ test.each<[string, Partial<FakeMember>]>([
   ['warning zookeeper-release: zk2: 3.9.3 loses', { version: '3.9.3' }],
   ['warning zookeeper-unit: zk2: ZooKeeper runs in no unit', { process: { ...usualProcess, unit: '', shown: '' } }],
   ['warning zookeeper-unit: zk2: ZooKeeper runs as root', { process: { ...usualProcess, user: 'root' } }],
-  ['warning zookeeper-purging: zk2', standalone('dataDir=/data')],
-  ['warning data-not-in-tmp: zk2: /tmp/zookeeper', standalone('dataDir=/tmp/zookeeper\nautopurge.purgeInterval=1')],
+  ['warning zookeeper-purging: zk2', settings('dataDir=/data')],
+  ['warning data-not-in-tmp: zk2: /tmp/zookeeper', settings('dataDir=/tmp/zookeeper\nautopurge.purgeInterval=1')],
 ])('one fault is one finding: %s', async (finding, fault) => {
   const ensemble = fakeEnsemble()
   Object.assign(ensemble.member(2), fault)
@@ -179,3 +182,17 @@ test.each([undefined, 'zookeeper.service'])(
     ])
   },
 )
+
+test.each([
+  ['/zk/lib/zookeeper-3.9.5.jar:/zk/lib/zookeeper-jute-3.9.5.jar:/zk/lib/zookeeper-3.8.6.jar', '', false],
+  ['/zk/lib/*', 'netty-4.1.1.jar\nzookeeper-3.8.6.jar\nzookeeper-3.9.5.jar\n', false],
+  ['/zk/lib/*:/zk/zookeeper-3.9.5.jar', 'zookeeper-exporter-1.0.0.jar\nzookeeper-3.9.5.jar\n', true],
+])('the class path %s with %j has one release: %s', async (classPath, stdout, healthy) => {
+  const { ctx, member } = fakeEnsemble()
+  member(2).process = { ...usualProcess, words: ['java', '-cp', classPath, ...usualProcess.words.slice(1)] }
+  member(2).answer = script => (script.includes('ls -- ') ? { exit: 0, stdout, stderr: '' } : undefined)
+
+  expect(await runHealthChecks(ctx, selectHealthChecks('one-release', false, false, 'zookeeper'))).toMatchObject([
+    { healthy, saw: expect.stringContaining(healthy ? 'every member' : 'zk2: its class path has zookeeper-3.8.6.jar') },
+  ])
+})

@@ -43,7 +43,7 @@ test('a file that is missing is not taken for an empty one', async () => {
   const { inspect, myid } = await stoppedMember(userInfo().username)
   rmSync(myid)
 
-  await expect(inspect('root')).rejects.toThrow(`${myid} can't be read`)
+  expect((await inspect('root')).myidProblem).toContain(`${myid} can't be read`)
 })
 
 test("root reads them as the server's user", unless(userInfo().uid === 0 ? undefined : 'needs root'), async () => {

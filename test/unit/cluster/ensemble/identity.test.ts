@@ -1,6 +1,7 @@
 // The right machine has the myid, the members and the folders of the cluster file.
 
 import { describe, expect, test } from 'vitest'
+import type { DcosctlError } from '../../../../src/base/errors.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { refuseIfSettingsChanged } from '../../../../src/cluster/discovery/changed-settings.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
@@ -60,9 +61,58 @@ describe.each([
     await expect(logIn(having({ process }), change)).resolves.toBeUndefined()
   })
 
-  test.each([
+  const noLines = file('/etc/zoo.cfg', 'dataDir=/data\nclientPort=2181')
+  const otherLines = setting('server.1=test1:2888:3888\nserver.3=test3:2888:3888')
+  const faults = [
     ['its myid is 3, not 2', file('/data/myid', '3')],
     ["/data/myid can't be read (No such file)", file('/data/myid', undefined)],
+    ['/data/myid holds no number', file('/data/myid', '')],
+    ['/etc/zoo.cfg has no server lines', noLines],
+    ['/etc/zoo.cfg has no server lines', file('/etc/zoo.cfg', 'dataDir=/data')],
+    ['no server lines', file('/etc/zoo.cfg', 'dataDir=/data\nstandaloneEnabled=false\nserver.2=zk2:1:2;2181')],
+  ] as const
+
+  test.each(faults)('a known machine may be read, and a change is refused with "%s"', async (words, change) => {
+    const { ctx } = await logInAfter([having({ process }), change])
+
+    const refusal = await refuseIfSettingsChanged(ctx).catch((error: DcosctlError) => error)
+
+    expect(refusal?.message).toContain(words)
+    expect(refusal?.next.join()).not.toContain('init')
+  })
+
+  test.each(faults)('with "%s", a machine is another one if it has another address', async (_, change) => {
+    await expect(logInAfter([having({ process, address: '192.0.2.99' }), change])).rejects.toThrow('its address is')
+  })
+
+  test.each([
+    ['3', noLines],
+    [undefined, noLines],
+    ['3', otherLines],
+    [undefined, otherLines],
+  ])(
+    'a machine with the myid %s and without our members is another one, and is not asked for them',
+    async (id, lines) => {
+      await expect(logInAfter([having({ process }), file('/data/myid', id), lines])).rejects.toMatchObject({
+        message: expect.stringContaining('is not the one in the cluster file'),
+        next: [expect.stringContaining('init --zookeeper 192.0.2.1 ')],
+      })
+    },
+  )
+
+  test('a myid that the login user may not read identifies nothing', async () => {
+    const { ctx } = fakeEnsemble()
+    const host = await ctx.hosts.host('zk2')
+    const denied = { exit: 2, stdout: '', stderr: 'sh: 1: cannot open /data/myid: Permission denied\n' }
+    const run: typeof host.run = async (script, options) =>
+      options.args?.[0] === '/data/myid' ? denied : host.run(script, options)
+
+    await expect(
+      verifyMemberIdentity({ ...host, run }, getEnsembleMember(ctx, 'zk2'), ctx.file.members ?? [], 'login'),
+    ).rejects.toThrow("can't be identified")
+  })
+
+  test.each([
     [
       'its members are 1=test1 2=zk2 3=test3, not 1=zk1 2=zk2 3=zk3',
       setting('server.1=test1:2888:3888\nserver.3=test3:2888:3888'),
@@ -110,10 +160,12 @@ describe('a server that is proven to run as before an edit', () => {
 
   test.each([
     ['its myid is 3, not 2', file('/data/myid', '3')],
-    ["/data/myid can't be read", file('/data/myid', undefined)],
+    ['its myid is missing, not 2', file('/data/myid', undefined)],
     ['its address is 192.0.2.99', having({ address: '192.0.2.99' })],
-  ])('is still refused with "%s"', async (words, change) => {
-    await expect(logInAfter([proven, setting('clientPort=2182'), change])).rejects.toThrow(words)
+  ])('is still refused with other members and "%s"', async (words, change) => {
+    const edit = setting('clientPort=2182\nserver.1=a:1:2\nserver.3=c:1:2')
+
+    await expect(logInAfter([proven, edit, change])).rejects.toThrow(words)
   })
 })
 

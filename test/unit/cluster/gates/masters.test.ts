@@ -174,11 +174,11 @@ describe('zookeeper-quorum', () => {
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 leaders' })
   })
 
-  test('a server that stands alone beside an ensemble counts as a second leader', async () => {
+  test('a server that stands alone beside an ensemble is named', async () => {
     const fake = fakeContext()
     fake.node('m3').zookeeper = 'standalone'
 
-    expect(await ask(fake)).toMatchObject({ well: false, saw: '2 leaders' })
+    expect(await ask(fake)).toMatchObject({ well: false, saw: 'm3 runs standalone, apart from the others' })
   })
 })
 

@@ -200,7 +200,7 @@ describe('a member', () => {
   test.each([
     [{ version: '3.8.6' }, 'zk2 runs 3.8.6'],
     [{ mode: 'looking' }, 'zk2 is not in the quorum'],
-    [{ mode: 'standalone' }, '2 servers lead'],
+    [{ mode: 'standalone' }, 'zk2 runs standalone'],
     [{ zxid: '0x100000004' }, 'zk2 has not caught up'],
     [{ znodes: 3 }, 'zk2'],
   ])('is not done with %j', async (trouble, saw) => {

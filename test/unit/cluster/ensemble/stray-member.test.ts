@@ -1,0 +1,89 @@
+// A member that has lost its server lines serves a tree of its own. It is named, and nothing is taken from it.
+import { expect, test } from 'vitest'
+import { findChangedSettings } from '../../../../src/cluster/discovery/changed-settings.ts'
+import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
+import { readMemberZxidsFromDisk } from '../../../../src/cluster/discovery/zookeeper-on-disk.ts'
+import { buildZookeeperConnectionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
+import { getEnsembleStatus } from '../../../../src/health/status/ensemble-status.ts'
+import { refuseIfPeerIsApart } from '../../../../src/operations/init/ensemble.ts'
+import { describeFormerMembership } from '../../../../src/operations/init/known-ensembles.ts'
+import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
+import { fakeEnsemble } from './fake-ensemble.ts'
+
+const noLines = 'dataDir=/data\nclientPort=2181'
+
+/** zk2 is the stray one, and zk1 leads. */
+async function withStray(config: string | undefined, mode = 'standalone') {
+  const ensemble = fakeEnsemble()
+  Object.assign(ensemble.member(2), { mode, zxid: '0x100000099' })
+  if (config !== undefined) ensemble.member(2).files['/etc/zoo.cfg'] = config
+  await ensemble.logIn()
+  return ensemble
+}
+
+const strays = [
+  ['has no server lines', noLines, 'standalone'],
+  ['lists only itself', `${noLines}\nstandaloneEnabled=false\nserver.2=zk2:2888:3888`, 'leader'],
+  ['has got its lines back, and still runs', undefined, 'standalone'],
+] as const
+
+test.each(strays)('one that %s is the cause, and is rebuilt', async (_, config, mode) => {
+  const { causes, next } = await getEnsembleStatus((await withStray(config, mode)).ctx)
+
+  expect(causes).toMatchObject([{ id: 'zookeeper-standalone', says: expect.stringContaining('write to two trees') }])
+  expect(next.join()).toContain('restore --only zookeeper --node zk2')
+  expect(next.join().includes('put the server lines back')).toBe(config !== undefined)
+})
+
+test.each(strays)('one that %s gives no backup and no session, also if it alone serves', async (_, config, mode) => {
+  const { ctx, member } = await withStray(config, mode)
+  expect(await discoverEnsembleFacts(ctx, 'files')).toMatchObject({ from: 'zk3', orElse: ['zk1'] })
+  for (const id of [1, 3]) member(id).mode = 'looking'
+
+  await expect(discoverEnsembleFacts(ctx, 'files')).rejects.toThrow('No member serves')
+  expect(await readMemberZxidsFromDisk(ctx)).toContainEqual({ name: 'zk2', why: expect.stringContaining('of its own') })
+  const { endpoints } = await buildZookeeperConnectionOptions(ctx, ['zk2'])
+  await expect(endpoints[0]?.connect(1000)).rejects.toThrow('runs standalone')
+})
+
+test.each(strays)('one that %s is not restarted into the ensemble', async (_, config, mode) => {
+  const { ctx } = await withStray(config, mode)
+
+  await expect(planMemberRestart(ctx, ['zk2'], { reason: 'test' })).rejects.toThrow('a tree of its own')
+})
+
+test.each([
+  [[1], '192.0.2.2'],
+  [[2, 3], '192.0.2.2'],
+  [[1, 2], '192.0.2.1'],
+])('with another list on %j, the members are taken from %s', async (edited, address) => {
+  const { ctx, member, logIn } = fakeEnsemble()
+  for (const id of edited) member(id).files['/etc/zoo.cfg'] += '\nserver.4=zk4:2888:3888'
+  await logIn()
+
+  expect(findChangedSettings(ctx)?.suggestions.join()).toContain(`init --zookeeper ${address} `)
+})
+
+test('init names a peer that runs standalone', async () => {
+  const { ctx } = await withStray(noLines)
+  const [first, stray, third] = [...(ctx.setupAtLogin?.values() ?? [])]
+  const [, second, thirdLine] = first?.servers ?? []
+  if (!stray || !third || !second || !thirdLine) throw new Error('the fake has three members')
+
+  expect(() => refuseIfPeerIsApart('zk1', 'zk2', second, [stray], 2181)).toThrow('runs standalone')
+  expect(() => refuseIfPeerIsApart('zk1', 'zk2', second, [third], 2181)).toThrow('has the myid 3')
+  expect(() => refuseIfPeerIsApart('zk1', 'zk3', thirdLine, [stray, third], 2181)).not.toThrow()
+})
+
+test.each([
+  ['2\n', true],
+  ['', false],
+])('init warns of a standalone server whose data has the myid %j: %s', async (stdout, warns) => {
+  const { ctx, member } = fakeEnsemble(1)
+  member(1).answer = () => ({ exit: stdout ? 0 : 1, stdout, stderr: '' })
+  const [only] = ctx.file.members ?? []
+
+  const warning = only && (await describeFormerMembership(await ctx.hosts.host('zk1'), 'root', only))
+
+  expect(warning?.includes('member 2 of an ensemble') ?? false).toBe(warns)
+})
