@@ -25,7 +25,7 @@ const rolesSchema = z.object({
   ),
 })
 
-export interface MesosRole {
+export interface RoleWithQuota {
   readonly name: string
   /** The ids of the frameworks that are subscribed to it, connected or not. */
   readonly frameworks: readonly string[]
@@ -35,7 +35,7 @@ export interface MesosRole {
 }
 
 /** Before Mesos 1.9, a guarantee is a limit too, and has 0 for what it leaves open. @throws UnexpectedResponseError */
-export async function fetchRoles(leader: HttpService): Promise<readonly MesosRole[]> {
+export async function fetchRoles(leader: HttpService): Promise<readonly RoleWithQuota[]> {
   const { roles } = await fetchLargeServiceJson(leader, '/roles', rolesSchema)
   return roles.map(({ name, frameworks, resources, quota: { guarantee = {}, limit, consumed = resources } }) => ({
     ...{ name, frameworks, guarantee, consumed },
@@ -67,10 +67,10 @@ const sum = (amounts: readonly number[]): number => round(amounts.reduce((total,
 /** Returns an obstacle only if, by it alone, too little is left for one instance. */
 export function findOfferObstacle(
   { frameworkId, role, needs }: OfferRequest,
-  roles: readonly MesosRole[],
+  roles: readonly RoleWithQuota[],
   summary: Pick<StateSummary, 'listAgents' | 'listOffers'>,
 ): OfferObstacle | undefined {
-  const isOwn = ({ name }: MesosRole) => `${role}/`.startsWith(`${name}/`)
+  const isOwn = ({ name }: RoleWithQuota) => `${role}/`.startsWith(`${name}/`)
   const needed = resourceNames.flatMap(name =>
     needs[name] ? [{ name, need: round(needs[name]), unit: units[name] }] : [],
   )
@@ -100,7 +100,8 @@ export function findOfferObstacle(
         }
       )
     }
-    const getUnmet = ({ guarantee, consumed }: MesosRole) => Math.max(0, (guarantee[name] ?? 0) - (consumed[name] ?? 0))
+    const getUnmet = ({ guarantee, consumed }: RoleWithQuota) =>
+      Math.max(0, (guarantee[name] ?? 0) - (consumed[name] ?? 0))
     const otherRoles = roles.filter(other => !isOwn(other) && !other.name.includes('/'))
     const guaranteed =
       !roles.some(own => isOwn(own) && getUnmet(own) >= need) &&

@@ -17,7 +17,7 @@ export const lacksPeers = (setup: ZookeeperSetup | undefined, members: readonly 
   setup.servers.length <= 1 &&
   (setup.pendingEdit ?? setup.whySettingsAreUnknown) === undefined
 
-export const describeMissingPeers = ({ config, dynamicConfig }: ZookeeperSetup): string =>
+const describeMissingPeers = ({ config, dynamicConfig }: ZookeeperSetup): string =>
   `${dynamicConfig ?? config} has no server lines for the other members`
 
 export function findMemberFault(
