@@ -48,7 +48,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
 
   async function cluster(tree: Tree, onA1: readonly JsonObject[], onA2: readonly JsonObject[] = []) {
     for (const [path, data] of parentsFirst(tree)) created.push(await create(pipe, path, data))
-    const fake = fakeContext()
+    const fake = fakeContext({ masters: 1 })
     const store = createDirectoryStore(scratch())
     const connect = (_port: number, { timeoutMs }: { timeoutMs: number }) => server.member.connect(timeoutMs)
     const ctx: ClusterContext = {

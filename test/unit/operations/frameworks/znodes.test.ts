@@ -24,7 +24,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
   let pipe: BatchClient
 
   beforeAll(async () => {
-    const fake = fakeContext()
+    const fake = fakeContext({ masters: 1 })
     ctx = {
       ...fake.ctx,
       hosts: {

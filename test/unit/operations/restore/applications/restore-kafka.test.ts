@@ -84,7 +84,7 @@ describe('by path', unless(ensembleUnavailable), () => {
     await create(pipe, '/dcosctl')
     await create(pipe, '/dcosctl/token', Buffer.from('1\n'))
   })
-  const open = () => withBackup(connectingTo(fakeContext().ctx, () => server.member.connect(10_000)))
+  const open = () => withBackup(connectingTo(fakeContext({ masters: 1 }).ctx, () => server.member.connect(10_000)))
   const plan = (ctx: ClusterContext, flags: Partial<RestoreFlags>) =>
     planRestore(ctx, backup, { only: 'path:/kafka', how: 'merge', reason: 'test', ...flags })
   async function run(planned: DcosPlan, ctx: ClusterContext) {
@@ -156,7 +156,7 @@ describe('by path', unless(ensembleUnavailable), () => {
   })
 
   test("a whole restore that can't read the members' files asks the servers", async () => {
-    const ctx = connectingTo(await withBackup(fakeEnsemble().ctx), () => server.member.connect(10_000))
+    const ctx = connectingTo(await withBackup(fakeEnsemble(1).ctx), () => server.member.connect(10_000))
     mockMemberTrees([])
 
     const planned = await plan(ctx, {

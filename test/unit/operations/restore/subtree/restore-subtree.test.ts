@@ -57,7 +57,7 @@ describe(name, unless(why), () => {
   let manifest: Manifest
 
   beforeAll(async () => {
-    const fake = fakeContext({ store })
+    const fake = fakeContext({ masters: 1, store })
     ctx = {
       ...fake.ctx,
       hosts: {
