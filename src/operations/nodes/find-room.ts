@@ -30,7 +30,7 @@ export async function fetchRoom(ctx: ClusterContext): Promise<FindShortages> {
 }
 
 /** A condition that an agent must meet, and what to say if none does. */
-type Demand = readonly [reason: string, isMetBy: (agent: RoomyAgent) => boolean]
+type Demand = readonly [reason: string, isMetBy: (agent: RoomyAgent) => boolean, isResource?: true]
 
 const resourceWords = { cpus: 'CPUs', mem: 'memory', disk: 'disk', gpus: 'GPUs' } as const
 
@@ -52,8 +52,7 @@ function createShortageFinder(agents: readonly RoomyAgent[]): FindShortages {
         if (agent) {
           placed.set(instance, agent)
           taken.set(agent, [...(taken.get(agent) ?? []), sumResourceRequests(app)])
-        } else
-          shortages.set(service, { count: (shortages.get(service)?.count ?? 0) + 1, reason: explain(demands, open) })
+        } else shortages.set(service, { count: (shortages.get(service)?.count ?? 0) + 1, ...explain(demands, open) })
       }
     }
     return shortages
@@ -61,13 +60,13 @@ function createShortageFinder(agents: readonly RoomyAgent[]): FindShortages {
 }
 
 /** Names the first demand after which no agent is left. */
-function explain(demands: readonly Demand[], open: readonly RoomyAgent[]): string {
+function explain(demands: readonly Demand[], open: readonly RoomyAgent[]): Omit<Shortage, 'count'> {
   let left = open
-  for (const [reason, isMetBy] of open.length > 0 ? demands : []) {
+  for (const [reason, isMetBy, isFull] of open.length > 0 ? demands : []) {
     left = left.filter(isMetBy)
-    if (left.length === 0) return reason
+    if (left.length === 0) return { reason, ...(isFull && { isFull }) }
   }
-  return 'no other agent is active'
+  return { reason: 'no other agent is active' }
 }
 
 function listDemands(
@@ -99,6 +98,7 @@ function listDemands(
         agent =>
           needed[name] === 0 ||
           isEnoughResource(sum(listUsable(agent), name) - sum(taken.get(agent) ?? [], name), needed[name]),
+        true,
       ],
     ),
     ...listHostPorts(app).map(

@@ -52,9 +52,13 @@ export function isTolerated({ service, needs }: Impact, tolerance: Tolerance): b
   return needs !== 'name' && (tolerance.covered?.includes(name) ?? false)
 }
 
+/** Returns the instances that Marathon would start on other agents. */
+export const listMovable = ({ service, lost }: Impact): readonly Instance[] =>
+  service.kind !== 'framework' && !service.holds ? lost : []
+
 /** Returns the instances that have to start elsewhere first, so that the app can spare the rest. */
-export const listExcess = ({ service, lost, lostCount, spare }: Impact): readonly Instance[] =>
-  service.kind !== 'framework' && !service.holds && spare > 0 && lostCount > spare ? lost.slice(spare) : []
+export const listExcess = (impact: Impact): readonly Instance[] =>
+  impact.spare > 0 && impact.lostCount > impact.spare ? listMovable(impact).slice(impact.spare) : []
 
 /** No two of its agents go down together, whether or not its tasks end. */
 const isOneByOne = ({ holds, kind, isBatch }: Service): boolean =>

@@ -25,6 +25,8 @@ export interface Shortage {
   readonly count: number
   /** Such as `no other agent has the memory`. */
   readonly reason: string
+  /** It is for lack of CPUs, memory, disk or GPUs. */
+  readonly isFull?: boolean
 }
 
 /** Places these instances on the active agents besides `closedNodes`. */

@@ -6,8 +6,8 @@ import type { GateRunInfo } from '../../engine/ports.ts'
 import { fetchRoom } from '../../operations/nodes/find-room.ts'
 import type { Action } from '../../plan/actions.ts'
 import type { Check } from '../../plan/checks.ts'
-import { createTurnJudge, getServiceName, listExcess } from '../../plan/facts/may-go-down.ts'
-import type { Service } from '../../plan/facts/services.ts'
+import { createTurnJudge, getServiceName, type Impact, listExcess, listMovable } from '../../plan/facts/may-go-down.ts'
+import type { Instance, Service } from '../../plan/facts/services.ts'
 import { type Lane, listLaneSteps, type NodeName } from '../../plan/types.ts'
 import { freshAnswerMs, type LedgerView, readLedger } from './ledger.ts'
 import { hasLastStepFinished } from './progress.ts'
@@ -56,17 +56,23 @@ export async function createConflictFinder(
     }),
   )
   const going = busy.flatMap(([node, isEnding]) => (isEnding ? node : []))
-  const listMoves = (node: NodeName) =>
-    judge({ nodes: [node], ends: () => true }).flatMap(impact => {
-      const instances = listExcess(impact)
-      return instances.length > 0 ? { service: impact.service, instances } : []
-    })
   const needsRoom = lanes.slice(0, 1).some(movesInstances) && !mustAllWait(judge)
   const findShortages = needsRoom ? await fetchRoom(ctx) : undefined
+  /** What an app can spare must find resources elsewhere, and the rest also ports and constraints that fit. */
   const findCrampedApp = (node: NodeName): Service | undefined => {
     const nodes = [...new Set([node, ...going])]
-    const shortages = findShortages?.(nodes.flatMap(listMoves), nodes)
-    return nodes.length > 1 ? shortages?.keys().next().value : undefined
+    if (!findShortages || !going.some(other => other !== node)) return undefined
+    const impacts = nodes.flatMap(each => judge({ nodes: [each], ends: () => true }))
+    const place = (pick: (impact: Impact) => readonly Instance[]) => [
+      ...findShortages(
+        impacts
+          .map(impact => ({ service: impact.service, instances: pick(impact) }))
+          .filter(({ instances }) => instances.length > 0),
+        nodes,
+      ),
+    ]
+    const [cramped] = place(listExcess)[0] ?? place(listMovable).find(([, { isFull }]) => isFull) ?? []
+    return cramped
   }
   return node => {
     const sharing = findSharedService(judge, node)

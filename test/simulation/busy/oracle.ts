@@ -21,6 +21,7 @@ export interface Violation {
     | 'no drain takes a second task'
     | 'no service loses more than it can spare'
     | 'agents that share volumes never go together'
+    | 'a second agent is drained only if the others have room'
     | 'no agent follows a lost task'
     | 'no agent follows a loss of state'
     | 'no pause without harm'

@@ -60,11 +60,13 @@ export function busyScenarioOf(seed: number) {
   const random = new Random(seed, 'busy')
   const canaries = random.pick([1, 1, 2])
   const masters = namesOf('m', random.chance(0.05) ? 5 : 3)
-  const agents = namesOf('a', canaries + random.pick([2, 2, 3]))
+  // `atMost: auto` takes a tenth of the agents. Every other such cluster is nearly full.
+  const auto = seed % 25 === 7 ? { isNearlyFull: seed % 50 === 7 } : undefined
+  const agents = namesOf('a', auto ? 20 : canaries + random.pick([2, 2, 3]))
   // Every fourth release is good. The others take turns, so that any 26 seeds in a row have every harm.
   const harm = seed % 4 === 0 ? undefined : harms[(seed - Math.floor(seed / 4)) % harms.length]
   const placement = new Random(seed, 'placement')
-  const drains = !harm && placement.chance(0.4)
+  const drains = !harm && !auto && placement.chance(0.4)
   const packs = { web: placement.chance(0.65), db: placement.chance(0.2), store: placement.chance(0.1) }
   return {
     seed,
@@ -73,9 +75,18 @@ export function busyScenarioOf(seed: number) {
     hasPods: placement.chance(0.5),
     masters: masters.length,
     agents: agents.length,
-    limits: { atMost: random.pick([1, 1, 2, 3, agents.length]), canaries, failures: random.pick([0, 0, 0, 1, 2]) },
+    auto,
+    limits: {
+      atMost: auto ? 2 : random.pick([1, 1, 2, 3, agents.length]),
+      canaries,
+      failures: random.pick([0, 0, 0, 1, 2]),
+    },
     soakSeconds: random.pick([60, 120, 300]),
-    commands: drains ? drawDrains(placement, agents) : drawCommands(random, harm, masters, agents),
+    commands: drains
+      ? drawDrains(placement, agents)
+      : auto?.isNearlyFull && !isOfMasters(harm)
+        ? [{ verb: 'maintain', nodes: agents } as Command]
+        : drawCommands(random, harm, masters, agents),
     harms: harm ? [...new Set([harm, random.chance(0.25) ? random.pick(harms) : harm])] : [],
     /** Otherwise a harm strikes one node. */
     harmsEveryNode: random.chance(0.5),
@@ -98,6 +109,9 @@ export function busyScenarioOf(seed: number) {
   }
 }
 
+const isOfMasters = (harm: Harm | undefined): boolean =>
+  harm === 'app vanishes' || masterHarms.some(each => each === harm)
+
 const namesOf = (letter: string, length: number) => Array.from({ length }, (_, index) => `${letter}${index + 1}`)
 
 function drawDrains(random: Random, [first = '', second = '']: string[]): Command[] {
@@ -109,8 +123,7 @@ function drawDrains(random: Random, [first = '', second = '']: string[]): Comman
 function drawCommands(random: Random, harm: Harm | undefined, masters: string[], agents: string[]): Command[] {
   const verb = random.pick(['upgrade', 'upgrade', 'upgrade', 'restart', 'maintain', 'maintain', 'reinstall'] as const)
   if (verb === 'upgrade' || harm === 'app vanishes') return [{ verb: 'upgrade', nodes: [...masters, ...agents] }]
-  const isOfMasters = harm ? masterHarms.some(each => each === harm) : random.chance(0.3)
-  const all = isOfMasters ? masters : agents
+  const all = (harm ? isOfMasters(harm) : random.chance(0.3)) ? masters : agents
   const isLoop = verb === 'reinstall' || random.chance(0.2)
   return isLoop ? all.slice(0, 2).map(node => ({ verb, nodes: [node] })) : [{ verb, nodes: all }]
 }

@@ -107,11 +107,11 @@ export class Service {
   }
 
   /** @param offers the agents on which it can launch a task now */
-  step(offers: readonly Machine[]): void {
+  step(offers: readonly Machine[], fits: (agent: Machine) => boolean): void {
     for (const instance of this.instances) {
       const task = instance.tasks.at(-1)
       if (task?.isLive) this.#advance(instance, task)
-      else if (this.hasScheduler && instance.fate !== 'stays away') this.#launch(instance, task, offers)
+      else if (this.hasScheduler && instance.fate !== 'stays away') this.#launch(instance, task, offers.filter(fits))
     }
     if (this.isDeployed?.()) this.isDeployed = undefined
   }

@@ -49,8 +49,30 @@ export class Spares {
         this.#fail('agents that share volumes never go together', `${service.name} on ${agent.name} and ${other.name}`)
     }
     if (!endsTasks) return
+    this.#judgeRoom(agent)
     const ending = services.flatMap(({ tasks }) => tasks).filter(task => task.agent === agent)
     this.judge(ending, `the drain of ${agent.name}`)
+  }
+
+  #judgeRoom(agent: Machine): void {
+    const world = this.#world
+    const { began, backAt } = this.#turns
+    const other = [...began.keys()].find(each => each !== agent && each.drain === 'DRAINED' && !backAt.has(each))
+    if (!other || !world.scenario.auto) return
+    world.trace.note(agent.name, 'is drained beside another')
+    const open = world.cluster.agents.filter(each => each !== agent && !each.isDrained)
+    const free = open.reduce((sum, each) => sum + world.countFreeCpus(each), 0)
+    const needed = world.services
+      .filter(({ isApp, traits }) => isApp && !traits.holds)
+      .filter(counts)
+      .flatMap(({ instances }) =>
+        instances.filter(each => serves(each) && this.#owed.isSeen(each) && each.tasks.at(-1)?.agent === agent),
+      ).length
+    if (needed > free)
+      this.#fail(
+        'a second agent is drained only if the others have room',
+        `${agent.name} has ${needed} instances, and ${free} fit`,
+      )
   }
 
   /** Before dcosctl ends these tasks. What has happened in the last seconds, it need not know, unless it did it itself. */

@@ -73,8 +73,10 @@ export class World {
     const readiness = random.chance(0.6) && ({ check: 'readiness', ...slowly() } as const)
     this.store = this.addService(
       { name: 'store', ...scenario.store, ...readiness, packs: packs.store, hasPods },
-      scenario.agents - 1,
+      scenario.auto ? 4 : scenario.agents - 1,
     )
+    const fillerCount = scenario.auto ? scenario.agents - Math.ceil(scenario.webCount / 2) - 2 : 0
+    for (let index = 0; index < fillerCount; index++) this.addService({ name: `/team/app${index}` }, 2)
     this.#step()
   }
 
@@ -110,6 +112,16 @@ export class World {
     for (const task of this.#tasks) if (task.agent === agent) task.end(state)
   }
 
+  /** For instances of apps without volumes, which need one CPU each. */
+  countFreeCpus(agent: Machine): number {
+    return this.scenario.auto?.isNearlyFull ? 2 - this.countMovable(agent) : Number.POSITIVE_INFINITY
+  }
+
+  countMovable(agent: Machine): number {
+    const tasks = this.services.flatMap(({ isApp, traits, tasks }) => (isApp && !traits.holds ? tasks : []))
+    return tasks.filter(task => task.isLive && task.agent === agent).length
+  }
+
   /** Whether the leading Mesos knows its tasks. */
   isRegistered(agent: Machine): boolean {
     const entry = this.cluster.entryOf(agent)
@@ -141,10 +153,18 @@ export class World {
       agent => hasLeader && agent.isUp && !agent.isDrained && cluster.entryOf(agent)?.active,
     )
     for (const service of this.services) {
-      service.step(service.isApp && !this.marathon.works ? [] : offers)
+      const needsCpus = service.isApp && !service.traits.holds
+      const fits = (agent: Machine) => !needsCpus || this.countFreeCpus(agent) > 0
+      service.step(service.isApp && !this.marathon.works ? [] : offers, fits)
       const { summary } = service
       if (summary !== this.#summaries.get(service)) this.trace.log(`  ${summary}`)
       this.#summaries.set(service, summary)
+    }
+    for (const agent of this.scenario.auto?.isNearlyFull ? cluster.agents : []) {
+      const free = { cpus: this.countFreeCpus(agent), mem: 2048, disk: 4096, gpus: 0 }
+      Object.assign(cluster.entryOf(agent) ?? {}, {
+        placement: { unreserved_resources: free, used_resources_full: [] },
+      })
     }
     this.onStep()
     after(stepSeconds, () => this.#step())
@@ -161,7 +181,16 @@ export class World {
   }
 }
 
-function createSimulation({ seed, masters, agents, limits, soakSeconds, commands, store }: BusyScenario): Simulation {
+function createSimulation({
+  seed,
+  masters,
+  agents,
+  auto,
+  limits,
+  soakSeconds,
+  commands,
+  store,
+}: BusyScenario): Simulation {
   // Those with a multiple of three have no zones, hooks or frameworks of their own.
   const plainSeed = seed * 3
   const simulation = new Simulation(plainSeed, {
@@ -170,6 +199,7 @@ function createSimulation({ seed, masters, agents, limits, soakSeconds, commands
   })
   const { file, cluster } = simulation
   simulation.hasFaults = false
+  if (auto) Object.assign(file.upgrade.agents, { atMost: 'auto' })
   Object.assign(
     file.upgrade,
     { ignoredGroups: [ignoredGroup] },

@@ -8,8 +8,8 @@ type Played = Pick<Trace, 'lines' | 'reached'> & {
 }
 
 export async function playSeeds(program: string, load: () => Promise<{ simulate(seed: number): Promise<Played> }>) {
-  const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(process.argv[2] ?? '') ?? []
-  if (first === undefined) throw new Error(`usage: node ${program} SEED|FIRST-LAST`)
+  const [, first, last, step = '1'] = /^(\d+)(?:-(\d+)(?:\/([1-9]\d*))?)?$/.exec(process.argv[2] ?? '') ?? []
+  if (first === undefined) throw new Error(`usage: node ${program} SEED|FIRST-LAST[/STEP]`)
   const { simulate } = await load()
   installVirtualMachine()
 
@@ -18,8 +18,8 @@ export async function playSeeds(program: string, load: () => Promise<{ simulate(
 
   const print = (text: string) => writeSync(1, `${text}\n`)
   const reached = new Map<string, number>()
-  let failed = 0
-  for (let seed = Number(first); seed <= Number(last ?? first); seed++) {
+  let [failed, played] = [0, 0]
+  for (let seed = Number(first); seed <= Number(last ?? first); seed += Number(step), played++) {
     const trace = await simulate(seed)
     for (const kind of trace.reached) reached.set(kind, (reached.get(kind) ?? 0) + 1)
     if (last === undefined) for (const line of trace.lines) print(line)
@@ -29,6 +29,6 @@ export async function playSeeds(program: string, load: () => Promise<{ simulate(
     print(`FAILED ${violation.invariant}: ${violation.details}\n  replay:  node ${program} ${seed}`)
   }
   if (last !== undefined) for (const kind of [...reached.keys()].sort()) print(`reached ${kind}: ${reached.get(kind)}`)
-  print(`${failed} of ${Number(last ?? first) - Number(first) + 1} seeds failed`)
+  print(`${failed} of ${played} seeds failed`)
   process.exitCode = failed === 0 ? 0 : 1
 }

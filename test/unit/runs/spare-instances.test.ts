@@ -299,6 +299,20 @@ describe('the run', () => {
       wait: 'a4 waits, since /raft needs room to move',
     })
   })
+
+  test.each([
+    [{ mem: 64 }, { start: 'a2' }],
+    [{ mem: 1e9 }, { wait: 'a2 waits, since /big needs room to move' }],
+    [{ constraints: [['hostname', 'LIKE', 'nowhere']] }, { start: 'a2' }],
+  ])('takes a second agent only if the others have the resources for its instances: %j', async (fields, choice) => {
+    const { fake, add, remove, getApp } = cluster({ agents: { atMost: 4 } })
+    remove('/web')
+    add('/big', ['a2', 'a3'])
+    Object.assign(getApp('/big'), fields)
+    const [rolling] = listRollouts(await maintain(fake, ['a1', 'a2']))
+
+    expect(await chooseNextNode(rolling, { candidates: ['a2'], underWay: ['a1'] }, fresh(fake))).toMatchObject(choice)
+  })
 })
 
 describe('a move', () => {
