@@ -91,6 +91,7 @@ function describe({ name, wanted, tasks, traits, servingCount }: Service) {
   return {
     id: name,
     instances: wanted,
+    cpus: 1,
     tasksRunning: tasks.filter(({ state }) => state === 'TASK_RUNNING').length,
     tasksHealthy: check ? servingCount : 0,
     tasksUnhealthy: 0,

@@ -203,6 +203,8 @@ export class Oracle {
     const lacks = this.#owed
       .listLacks()
       .filter(({ since, agents }) => since <= turns.knownUntil(next) && !agents.some(isExcused))
+      // Only so many agents can be in their turn, and an app that merely crashes must not use that excuse up.
+      .toSorted((a, b) => Number(mustReturn(b.service)) - Number(mustReturn(a.service)))
     const hasEndedAfterTurn = ({ agents, since }: Lack) =>
       agents.every(agent => (turns.began.get(agent) ?? since) < since)
     const open = turns.listOpen(next)
