@@ -25,6 +25,9 @@ export async function describeFormerMembership(
   return `Warning: ${name} runs standalone, but its data has been that of member ${formerId} of an ensemble. If ${config} has lost its server lines, clients may write to two trees. Then delete the new file, and run init with one of the other members.`
 }
 
+/** A bucket may be shared with millions of other objects. */
+const maxListedKeys = 20_000
+
 /**
  * Compares the members with those in the newest backup of each ensemble in the store. It trusts no manifest: it only
  * warns.
@@ -34,7 +37,9 @@ export async function describeEnsemblesInStore(
   members: readonly EnsembleMember[],
 ): Promise<readonly Suggestion[]> {
   const newestByCluster = new Map<string, string>()
+  let keyCount = 0
   for await (const { key } of store.list('')) {
+    if (++keyCount > maxListedKeys) break
     const [cluster = '', backup = '', objectName] = key.split('/')
     if (isBackupId(backup) && objectName === manifestFileName && backup > (newestByCluster.get(cluster) ?? ''))
       newestByCluster.set(cluster, backup)
