@@ -1,7 +1,7 @@
 // Makes a schedule from flags and the cluster file.
 
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { parseProxyUrl } from '../clients/http/proxy-variables.ts'
@@ -114,7 +114,7 @@ function buildPath(installFolder: string): string {
   return [...(bundlesNode || cronPathDirs.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...cronPathDirs].join(':')
 }
 
-/** Variables for Node and the S3 client that contain no secrets. */
+/** Variables without secrets that decide where a backup goes, and who signs it. */
 export const inheritedVariables = [
   'HTTPS_PROXY',
   'https_proxy',
@@ -127,6 +127,10 @@ export const inheritedVariables = [
   'AWS_PROFILE',
   'AWS_CONFIG_FILE',
   'AWS_SHARED_CREDENTIALS_FILE',
+  'AWS_ENDPOINT_URL',
+  'AWS_ENDPOINT_URL_S3',
+  'AWS_ENDPOINT_URL_STS',
+  'DCOSCTL_SIGNING_KEY',
 ]
 
 function pickInheritedVariables(
@@ -136,12 +140,16 @@ function pickInheritedVariables(
   const entries = inheritedVariables.flatMap(name => {
     const value = environment[name]
     if (!value) return []
-    if (!/^https?_proxy$/i.test(name) || !value.includes('@')) return [[name, value]]
+    if (name === 'DCOSCTL_SIGNING_KEY') return [[name, resolve(value)]]
+    const isProxy = /^https?_proxy$/i.test(name)
+    if (!value.includes('@') || !(isProxy || value.includes('://'))) return [[name, value]]
+    const refusal = `${name} holds a user or password, and everybody can read the installed file.`
+    if (!isProxy) throw usageError(refusal, `take it out of ${name}`)
     // With a bare / or # in the password, the URL's host is the user's name.
     const addressAlone = proxy && parseProxyUrl(value.replace(/^(\w+:\/\/)?.*@/s, '$1'))?.origin
     if (addressAlone) return [[name, addressAlone]]
     throw usageError(
-      `${name} holds a user or password, and everybody can read the installed file.`,
+      refusal,
       "put USER:PASSWORD into a file that only the schedule's user can read",
       suggest`name it in the cluster file, and try again:  proxy: { login: { file: /etc/dcosctl/proxy-login } }`,
     )

@@ -28,7 +28,7 @@ export async function dryRunScheduledCommand(
   if (exit === 0) return stderrText.trimEnd()
   const told = stderrText.trimEnd() || 'It printed nothing.'
   const lacking = Object.keys(process.env).filter(name => name.startsWith('AWS_') && !inheritedVariables.includes(name))
-  const keptText = inheritedVariables.filter(name => !/proxy/i.test(name)).join(', ')
+  const keptText = inheritedVariables.filter(name => !/proxy|_URL_/i.test(name)).join(', ')
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
     state: [

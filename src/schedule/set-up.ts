@@ -52,7 +52,9 @@ export async function setUpSchedule(
   const account = await lookUpAccount(flags.user, environment)
   const stateHome = await chooseStateHome(file.cluster.name, account, environment)
   const rendered = buildSchedule(flags, account, { clusterFile: file, configPath: path, root, environment }, stateHome)
-  const signingKeyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
+  const keyVariables = { XDG_STATE_HOME: stateHome, DCOSCTL_SIGNING_KEY: environment.DCOSCTL_SIGNING_KEY }
+  const signingKeyWarning =
+    (await warnOfNewKey(keyVariables)) ?? (await warnOfUntrustedKey(file, keyVariables, environment))
   if (signingKeyWarning && !flags.plan) show(signingKeyWarning)
   const skippedStartWarning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
   if (skippedStartWarning) show(String(skippedStartWarning))

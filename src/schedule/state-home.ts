@@ -15,11 +15,15 @@ import { findSchedulesByOwner } from './owner.ts'
 
 export const getDefaultStateHome = (homeDir: string): string => join(homeDir, '.local', 'state')
 
+function readInstalledVariable({ files }: InstalledSchedule, name: string): string | undefined {
+  const fileState = files[0]?.seen
+  return fileState && 'text' in fileState ? parseScheduleEnvironment(fileState.text)[name] : undefined
+}
+
 /** Returns the XDG_STATE_HOME that applies to the backups of a schedule, or undefined if it is not ours. */
 export function getInstalledStateHome(schedule: InstalledSchedule): string | undefined {
   const scheduleMetadata = getScheduleMetadata(schedule)
-  const fileState = schedule.files[0]?.seen
-  const named = fileState && 'text' in fileState ? parseScheduleEnvironment(fileState.text).XDG_STATE_HOME : undefined
+  const named = readInstalledVariable(schedule, 'XDG_STATE_HOME')
   return scheduleMetadata && (named ?? getDefaultStateHome(scheduleMetadata.home))
 }
 
@@ -39,14 +43,16 @@ export async function chooseStateHome(
   return (scheduleOfAccount && getInstalledStateHome(scheduleOfAccount)) ?? getDefaultStateHome(account.homeDir)
 }
 
-const readScheduleKey = (stateHome: string) =>
-  openAccountSigningKeys({ signers: [] }, { XDG_STATE_HOME: stateHome }).ownKey()
+/** The variables of a schedule that choose its signing key. */
+type KeyVariables = { readonly XDG_STATE_HOME: string; readonly DCOSCTL_SIGNING_KEY: string | undefined }
+
+const readScheduleKey = (variables: KeyVariables) => openAccountSigningKeys({ signers: [] }, variables).ownKey()
 
 const formatWarning = (warningText: string, lineToCopy: string): string =>
   [...wrapText(`Warning: ${warningText}`, defaultWrapColumns), `  ${toPrintableLine(lineToCopy)}`].join('\n')
 
-export async function warnOfNewKey(stateHome: string): Promise<string | undefined> {
-  const { kind: keyStatus, path: keyPath } = await readScheduleKey(stateHome)
+export async function warnOfNewKey(variables: KeyVariables): Promise<string | undefined> {
+  const { kind: keyStatus, path: keyPath } = await readScheduleKey(variables)
   if (keyStatus !== 'missing') return undefined
   return formatWarning(
     `the first scheduled backup will make a new signing key, ${keyPath}. Commands with another account or state folder trust it only once it is under \`signers\` in the cluster file. If you have a key in FOLDER/dcosctl, name that folder, because sudo drops your variables:`,
@@ -56,10 +62,10 @@ export async function warnOfNewKey(stateHome: string): Promise<string | undefine
 
 export async function warnOfUntrustedKey(
   clusterFile: ClusterFile,
-  stateHome: string,
+  variables: KeyVariables,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const scheduleSigningKey = await readScheduleKey(stateHome)
+  const scheduleSigningKey = await readScheduleKey(variables)
   // Under sudo, the keys of this command are not those of the operator.
   if (scheduleSigningKey.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
   const { publicKey, comment } = scheduleSigningKey.key
@@ -75,8 +81,10 @@ export async function warnOfInstalledKey(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const [scheduleStateHome] = (await findSchedulesByOwner(clusterFile)).own.flatMap(
-    schedule => getInstalledStateHome(schedule) ?? [],
-  )
-  return scheduleStateHome && warnOfUntrustedKey(clusterFile, scheduleStateHome, environment)
+  const [variables] = (await findSchedulesByOwner(clusterFile)).own.flatMap(schedule => {
+    const XDG_STATE_HOME = getInstalledStateHome(schedule)
+    const DCOSCTL_SIGNING_KEY = readInstalledVariable(schedule, 'DCOSCTL_SIGNING_KEY')
+    return XDG_STATE_HOME === undefined ? [] : { XDG_STATE_HOME, DCOSCTL_SIGNING_KEY }
+  })
+  return variables && warnOfUntrustedKey(clusterFile, variables, environment)
 }

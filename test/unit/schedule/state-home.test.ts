@@ -70,6 +70,18 @@ test.each([
   expect(notes).not.toContain('key')
 })
 
+test('the key and the S3 server that variables name are those of the schedule too', async () => {
+  const install = host()
+  const { path } = await makeKey()
+  enterSudo()
+  const variables = { DCOSCTL_SIGNING_KEY: path, AWS_ENDPOINT_URL: 'http://127.0.0.1:9' }
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value)
+
+  expect(await install()).toMatchObject({ environment: variables, notes: '' })
+  vi.stubEnv('AWS_ENDPOINT_URL', 'http://ops:sesame@127.0.0.1:9')
+  await expect(install()).rejects.toThrow('holds a user or password')
+})
+
 test('with the usual folder, the files name none', async () => {
   const install = host()
   await makeKey()
