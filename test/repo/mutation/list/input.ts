@@ -88,7 +88,7 @@ export const inputMutations: readonly Mutation[] = [
   {
     name: 'apps/exceptions-above',
     rule: 'No exception is read above the folder that you name.',
-    file: 'src/operations/apps/lint/command.ts',
+    file: 'src/operations/apps/lint/exceptions.ts',
     find: "['', '..'].includes(relative(lintedRootPath, folder))",
     replace: 'dirname(folder) === folder',
     tests: ['test/unit/operations/apps/lint-files.test.ts'],

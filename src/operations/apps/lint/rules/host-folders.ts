@@ -56,7 +56,9 @@ export const hostFolderLeftBehindRule: LintRule = {
     const folder = findHostFolder(app)
     if (!folder || isTiedToAgents(app, liveCluster)) return []
     const constraint =
-      countInstances(app) === 1 ? formatConstraint(app, 'IS', 'HOST') : formatConstraint(app, 'LIKE', 'HOST1|HOST2')
+      countInstances(app) === 1
+        ? formatConstraint(app, 'CLUSTER', 'HOST')
+        : formatConstraint(app, 'LIKE', 'HOST1|HOST2')
     return singleLintProblem(
       folder,
       `The app writes to ${folder.text} on its agent, but can move to another one.`,
