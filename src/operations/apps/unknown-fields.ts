@@ -2,6 +2,7 @@
 import { dirname, join, relative } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { DefinitionValueWithPath } from '../../clients/marathon/definition-node.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
@@ -42,7 +43,7 @@ export async function assertNoUnknownFields(
       ...(lines.length > maxFieldsShown ? [`  and ${lines.length - maxFieldsShown} more`] : []),
     ],
     'correct that, then try again',
-    `or, for a field of a newer Marathon, write in ${join(dirname(first.file), lintExceptionsFileName)}:\nexceptions:\n  - { rule: ${ruleId}, app: ${first.id}, field: ${first.name}, reason: … }`,
+    suggest`or, for a field of a newer Marathon, add to ${join(dirname(first.file), lintExceptionsFileName)}:  exceptions: [{ rule: ${ruleId}, app: ${first.id}, field: ${first.name}, reason: WHY }]`,
   )
 }
 

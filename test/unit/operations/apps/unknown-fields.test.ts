@@ -12,14 +12,11 @@ import { scratch } from '../../../utils/scratch.ts'
 const site = { id: '/shop/site', cmd: 'serve' }
 
 /** /shop/site runs with three instances. Returns the apps that the plan deploys. */
-async function apply(definition: object, exception?: object) {
+async function apply(definition: object, exceptions?: string) {
   const folder = scratch()
   mkdirSync(join(folder, 'shop'))
   writeFileSync(join(folder, 'shop/site.json'), JSON.stringify(definition, null, 2))
-  if (exception) {
-    const exceptions = [{ rule: 'unknown-field', app: '/shop', reason: 'a newer Marathon', ...exception }]
-    writeFileSync(join(folder, 'apps-lint.yaml'), JSON.stringify({ exceptions }))
-  }
+  if (exceptions) writeFileSync(join(folder, 'apps-lint.yaml'), exceptions)
   const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ ...site, instances: 3 }]) })
   return listActions(await planAppsApply(ctx, [folder], {})).flatMap(action =>
     action.do === 'put-app' ? action.id : [],
@@ -43,8 +40,11 @@ test('an app that stays as it is may have one, and any app a comment', async () 
   expect(await apply({ ...site, instances: 4, description: 'the shop' })).toEqual([site.id])
 })
 
-test('an exception lets the field through, and one that names a field no other', async () => {
-  expect(await apply({ ...site, newSetting: 1 }, {})).toEqual([site.id])
-  expect(await apply({ ...site, newSetting: 1 }, { field: 'newSetting' })).toEqual([site.id])
-  await expect(apply({ ...site, newSetting: 1, instance: 3 }, { field: 'newSetting' })).rejects.toThrow('1 field')
+test('the advised exception lets that field through, and no other', async () => {
+  const newer = { ...site, newSetting: 1 }
+  const { next } = await apply(newer).catch(error => error)
+  const advised = String(next[1]).replace(/.*apps-lint\.yaml: +/, '')
+
+  expect(await apply(newer, advised)).toEqual([site.id])
+  await expect(apply({ ...newer, instance: 3 }, advised)).rejects.toThrow('1 field')
 })

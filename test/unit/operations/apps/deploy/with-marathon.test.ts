@@ -2,7 +2,7 @@
 // @module-tag heavy
 
 import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { noDeploymentsCheck } from '../../../../../src/cluster/gates/no-deployments.ts'
@@ -41,6 +41,10 @@ function cluster(marathon = new SimulatedMarathon()) {
   const plan = async (definition: unknown) => {
     const file = join(scratch(), 'app.json')
     await writeFile(file, JSON.stringify(definition))
+    await writeFile(
+      join(dirname(file), 'apps-lint.yaml'),
+      "exceptions: [{ rule: unknown-field, app: /, reason: 'recorded' }]",
+    )
     return planAppsApply(ctx, [file], {})
   }
   return { marathon, ctx, plan, apply: async (definition: unknown) => run(await plan(definition), ctx) }
