@@ -79,14 +79,21 @@ export function simulateCluster(agents: number) {
   )
   const responses = new Map<string, ServiceResponse>()
 
-  async function answerRequest(node: FakeNode, port: number, method: string, path: string): Promise<ServiceResponse> {
-    const key = `${port} ${path}`
+  async function answerRequest(
+    node: FakeNode,
+    port: number,
+    method: string,
+    path: string,
+    body = '',
+  ): Promise<ServiceResponse> {
+    const key = `${port} ${path} ${body}`.trimEnd()
     const unknown = new Error(`the request ${method} ${key}`)
-    if (method !== 'GET') throw unknown
+    // Mesos' operator API takes its questions by POST.
+    if (method !== 'GET' && !(method === 'POST' && body.includes('"type":"GET_'))) throw unknown
     const known = documents.get(key) ?? responses.get(`${node.name} ${key}`)
     if (known) return known
     if (key === '5051 /overlay-agent/overlay') return toResponse(overlays.get(node.name))
-    const response = await node.host.http({ port, path, timeoutMs: 1000 }).catch(() => undefined)
+    const response = await node.host.http({ port, path, method, body, timeoutMs: 1000 }).catch(() => undefined)
     if (!response || response.status === 404) throw unknown
     responses.set(`${node.name} ${key}`, response)
     return response

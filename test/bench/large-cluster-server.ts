@@ -1,11 +1,12 @@
 // One SSH server for all hosts of the `large-cluster` bench. Writes their cluster file into the folder, and lists in
 // `unknown` there what they were asked and could not answer.
-// Usage: large-cluster-server.ts FOLDER AGENTS ZOOKEEPER_PORT
+// Usage: large-cluster-server.ts FOLDER AGENTS ZOOKEEPER_PORT LIST_DELAY_MS
 import { once } from 'node:events'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
+import { setTimeout as pause } from 'node:timers/promises'
 import ssh2, { type Connection, type ServerChannel } from 'ssh2'
 import { stringify } from 'yaml'
 import { errorMessage } from '../../src/base/errors.ts'
@@ -16,7 +17,7 @@ import { dialPort } from './dial-port.ts'
 import { ports, simulateCluster } from './large-cluster-answers.ts'
 import { parseScriptBody } from './received-script.ts'
 
-const [folder = '.', agents, zookeeperPort] = process.argv.slice(2)
+const [folder = '.', agents, zookeeperPort, listDelayMs] = process.argv.slice(2)
 const { fake, answerRequest, answerScript } = simulateCluster(Number(agents))
 const nodes = new Map(
   [...fake.masters, ...fake.agents.map(({ name }) => name)].map(name => [fake.node(name).address, fake.node(name)]),
@@ -56,9 +57,14 @@ async function servePort(channel: Duplex, node: FakeNode, port: number): Promise
   channel.on('error', () => {})
   if (ports[port] === undefined) throw new Error(`the port ${port}`)
   if (ports[port] === 'zookeeper') return serveZookeeper(channel, node)
-  const request = await receive(channel, bytes => (bytes.includes('\r\n\r\n') ? String(bytes) : undefined))
+  const request = await receive(channel, bytes => {
+    const [head = '', sent] = String(bytes).split('\r\n\r\n')
+    const length = Number(/content-length: (\d+)/i.exec(head)?.[1] ?? 0)
+    return sent !== undefined && sent.length >= length ? String(bytes) : undefined
+  })
   const [method = '', path = ''] = request.split(' ')
-  const { status, headers, body } = await answerRequest(node, port, method, path)
+  const { status, headers, body } = await answerRequest(node, port, method, path, request.split('\r\n\r\n')[1])
+  if (path === '/slaves') await pause(Number(listDelayMs))
   const lines = Object.entries({ ...headers, 'content-length': body.length }).map(
     ([name, value]) => `${name}: ${value}\r\n`,
   )
@@ -126,7 +132,6 @@ write(
     ssh: { user: 'root', identities: [own.file], knownHosts: [knownHosts], config },
     store: { directory: folder },
     encryption: 'none',
-    zookeeper: { sessionTimeout: '4s' },
   }),
 )
 process.stdout.write('ready\n')

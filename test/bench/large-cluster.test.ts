@@ -9,9 +9,14 @@ import { largeClusterUnavailable, measureLargeCluster } from './large-cluster.ts
 import { simulateCluster } from './large-cluster-answers.ts'
 import { parseScriptBody } from './received-script.ts'
 
-test('every command does its whole work on 60 agents', unless(largeClusterUnavailable), async () => {
-  expect((await measureLargeCluster(60)).size).toBe(3)
-})
+// On a large cluster, answers that a command has kept expire while it runs, and it asks again in other ways.
+test(
+  'every command does its whole work on 60 agents that are listed as late as 10,000',
+  unless(largeClusterUnavailable),
+  async () => {
+    expect((await measureLargeCluster(60, 600)).size).toBe(3)
+  },
+)
 
 test('a script is known in the form in which it is sent', () => {
   const [token, args] = ['0123abcd', ["it's", 'two\nlines', '']]

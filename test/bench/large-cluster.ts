@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { repository } from '../lab/paths.ts'
+import { built } from './bench-desk.ts'
 import { type Cost, cost, missing } from './measure.ts'
 import { type Proof, prints } from './proof.ts'
 import { startServer } from './zookeeper-server.ts'
@@ -46,12 +47,15 @@ const commands: Readonly<Record<string, (stdout: string, sizes: Sizes) => Proof>
     prints(new RegExp(`^${apps + pods} definitions checked: 0 errors`, 'm'))(stdout),
 }
 
-/** Returns the cost of each command. */
-export async function measureLargeCluster(agents: number): Promise<ReadonlyMap<string, Cost>> {
+/**
+ * Returns the cost of each command.
+ * @param listDelayMs how much longer Mesos takes for its list of agents
+ */
+export async function measureLargeCluster(agents: number, listDelayMs = 0): Promise<ReadonlyMap<string, Cost>> {
   const zookeeper = await startServer()
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-large-'))
   const program = join(import.meta.dirname, 'large-cluster-server.ts')
-  const hosts = spawn(process.execPath, [program, folder, String(agents), String(zookeeper.port)], {
+  const hosts = spawn(process.execPath, [program, folder, ...[agents, zookeeper.port, listDelayMs].map(String)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const assertAllWasKnown = () => {
@@ -62,9 +66,10 @@ export async function measureLargeCluster(agents: number): Promise<ReadonlyMap<s
     await Promise.race([once(hosts.stdout, 'data'), once(hosts, 'exit')])
     if (hosts.exitCode !== null) throw new Error('The simulated hosts did not start.')
     const env = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state') }
+    const dcosctl = built(repository, join(folder, 'installed'))
     const costs = new Map<string, Cost>()
     for (const [command, prove] of Object.entries(commands)) {
-      const argv = [join(repository, 'bin/dcosctl'), ...command.split(' '), '--config', join(folder, 'dcosctl.yaml')]
+      const argv = [dcosctl, ...command.split(' '), '--config', join(folder, 'dcosctl.yaml')]
       const measured = cost(argv, { env, prove: stdout => prove(stdout, sizesOf(agents)) })
       costs.set(command, await measured.finally(assertAllWasKnown))
     }
