@@ -19,6 +19,8 @@ export interface RestoreSubtreeOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly restore: SubtreeRestore
+  /** The number of znodes in the subtree. */
+  readonly size?: { readonly backedUp: number; readonly live: number }
   readonly notes: readonly Note[]
   readonly accepted: readonly AcceptedRisk[]
   readonly timeouts: Readonly<Record<'cluster' | 'master' | 'agent', GateTiming>>
@@ -46,15 +48,23 @@ const nameStopped = (stop: StoppedSchedulers): string =>
     ...(stop.app ? [`the scheduler ${stop.app.id}`] : []),
   ])
 
+/** A busy server on a slow line answers about so many, a fifth of what a quiet one does. */
+const znodesPerSecond = 1000
+
+/** The time for reading or writing these znodes once. */
+const getPassSeconds = (znodeCount = 0): number => Math.floor(znodeCount / znodesPerSecond)
+
 export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPlan {
-  const { cluster, masters, restore, timeouts, volumes, stop, awaited, service } = options
+  const { cluster, masters, restore, timeouts, volumes, stop, awaited, service, size } = options
   const { path, into, source } = restore
   const subject = service ? `the service ${service}` : into === path ? path : `${path} into ${into}`
+  const compareSeconds = getPassSeconds(size && Math.max(size.backedUp, size.live))
+  const comparing = { ...timeouts.cluster, within: timeouts.cluster.within + compareSeconds }
   const stoppedGate = gate(
     'schedulers-stopped',
     'No scheduler runs whose znodes change',
     { ask: 'schedulers-stopped', ...restore },
-    { ...timeouts.cluster, every: Math.min(timeouts.cluster.every, 2), steady: 0 },
+    { ...comparing, every: Math.min(timeouts.cluster.every, 2), steady: 0 },
   )
   const matches = { ask: 'subtree-as-backup', ...restore, ...(stop && { afterStop: stopStepId }) } as const
   const writing = omitFalse<Step<Action> | Gate<Check>>(
@@ -64,7 +74,7 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
     ...(stop ? volumesKeptGates('volumes-after-stop', volumes, timeouts.cluster) : []),
     ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
     step('restore', `Restore ${subject}`, { do: 'restore-subtree', ...restore }),
-    gate('as-backup', `${service ?? into} matches the backup`, matches, timeouts.cluster),
+    gate('as-backup', `${service ?? into} matches the backup`, matches, comparing),
   )
   return {
     ...resumablePlanFields('restore', cluster),
@@ -96,12 +106,15 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
   }
 }
 
+/** Two gates compare, and the step compares twice before it writes. */
+const passesWhileStopped = 5
+
 const stopStepId = 'subtree/stop' as const
 
 const whileStopped = (
   stop: StoppedSchedulers,
   parts: readonly (Step<Action> | Gate<Check>)[],
-  { timeouts, settings }: RestoreSubtreeOptions,
+  { timeouts, settings, size }: RestoreSubtreeOptions,
 ): DuringBlock<Action, Check> => ({
   kind: 'during',
   id: 'subtree/while-stopped',
@@ -109,7 +122,11 @@ const whileStopped = (
   open: step(stopStepId, `Stop ${nameStopped(stop)}`, {
     do: 'stop-schedulers',
     ...stop,
-    backAfter: timeouts.cluster.within + timeouts.master.within,
+    // Not by the live size, since a saved plan must come out the same again.
+    backAfter: Math.max(
+      timeouts.cluster.within + timeouts.master.within,
+      passesWhileStopped * getPassSeconds(size?.backedUp),
+    ),
   }),
   parts: parts.map(part => ({ ...part, id: `subtree/${part.id}` })),
   close: step('subtree/start', `Start ${nameStopped(stop)}`, {

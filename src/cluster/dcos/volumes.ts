@@ -6,7 +6,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { RestoredZnodes, SchedulerZnode } from '../../plan/volumes.ts'
-import { getSdkServiceName, getServiceNameFromRole, normalizeServiceName } from './service-name.ts'
+import { getSdkServiceName, getServiceNameFromRole, normalizeServiceName, serviceZnodePrefix } from './service-name.ts'
 
 /** A persistent volume of Marathon or of an SDK service. */
 export interface Volume {
@@ -141,6 +141,12 @@ export interface VolumeComparison {
 
 /** True at and below the paths where DC/OS' Marathon, the Marathons of its packages and SDK services keep their state. */
 export const isUsualRoot = (path: string): boolean => /^\/(marathon|universe|dcos-service-[^/]+)(\/|$)/.test(path)
+
+/** True if both paths are of SDK services, but not of the same one. */
+export function isOfOtherSdkService(path: string, ownPath: string): boolean {
+  if (!path.startsWith(serviceZnodePrefix) || !ownPath.startsWith(serviceZnodePrefix)) return false
+  return !isAtOrBelow(path, ownPath.split('/', 2).join('/'))
+}
 
 export function compareVolumes(
   { volumes, silent }: Omit<AgentVolumes, 'activeCount'>,

@@ -1,13 +1,16 @@
 // Finds out whether ZooKeeper's members have the same data. Read-only.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { errorMessage } from '../../base/errors.ts'
+import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
+import type { Secret } from '../../base/secret.ts'
+import { NodeError } from '../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
 import {
   findSignsOfDivergenceFromLeader,
   printDataFileHeadsAndTailsScript,
 } from '../../formats/zookeeper/file-edges.ts'
+import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import {
   compareZnodeCounts,
@@ -119,13 +122,33 @@ export async function compareMemberCountsAndDigests(
   return { ...treeComparison, notCompared: uncomparedMembers }
 }
 
-/** Compares each znode if the members' files can be read, and else their counts. */
-export async function compareMembersAsFarAsPossible(
+/** A znode costs about four times as much through the client port as in the files. */
+const maxShareThroughPort = 1 / 4
+
+/**
+ * Compares the members' counts, and each znode at and below `root`. It compares their whole files instead if the counts
+ * differ, the subtree is a large part of them, or the client port does not show all of it.
+ */
+export async function compareMembersAtPath(
   ctx: ClusterContext,
   memberNames: readonly NodeName[],
+  { root, znodeCount }: { readonly root: ByteString; readonly znodeCount: number },
+  login: { readonly auth?: Secret } = {},
 ): Promise<MemberComparisonResult> {
-  const countComparison = await compareMemberZnodeCounts(ctx, memberNames)
-  return countComparison.isWithoutShell ? countComparison : addTreeComparison(ctx, countComparison)
+  const counts = await compareMemberZnodeCounts(ctx, memberNames)
+  const { liveMembers, isWithoutShell } = counts
+  if (liveMembers.length < 2) return counts
+  const isSmall = liveMembers.every(({ znodes }) => znodeCount <= znodes * maxShareThroughPort)
+  if (!hasDivergedMembers(counts) && (isSmall || isWithoutShell)) {
+    const { compareMemberSubtrees } = await import('./member-subtrees.ts')
+    const liveNames = liveMembers.map(({ name }) => name)
+    const served = await ignoreMissing(
+      compareMemberSubtrees(ctx, liveNames, root, login),
+      error => error instanceof OperationError || error instanceof NodeError,
+    )
+    if (served && (served.isComplete || isWithoutShell)) return rememberDivergedMembers(ctx, { ...counts, ...served })
+  }
+  return isWithoutShell ? counts : addTreeComparison(ctx, counts)
 }
 
 /** Copies the files of every member, and compares each znode. */

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { formatCount, formatFullList } from '../../base/text/format.ts'
-import { countChangedZnodes } from '../../formats/zookeeper/changed-znodes.ts'
+import { countChangedZnodes, type ZnodeChangeTallies } from '../../formats/zookeeper/changed-znodes.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
@@ -138,7 +138,7 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
     trees: sortedGroups,
     groups: sortedGroups.map(({ members }) => members),
     hasMajority: isMajorityGroup(votingGroups[0], voters),
-    differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
+    differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => describeGroup(group, mainGroup))) : [],
     notCompared: [...silent, ...failedTreeLoads.map(({ name, why }) => ({ name, reason: why }))],
     incomplete: names.flatMap(member => incomplete.filter(({ name }) => name === member)),
   }
@@ -151,12 +151,18 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
  */
 export const sameData: TreeComparisonRule = { isWanted: key => !/^\/zookeeper(\/|$)/.test(key), statFields: ['mzxid'] }
 
-async function formatDifferences(divergedGroup: MembersWithSameTree, mainGroup: MembersWithSameTree): Promise<string> {
-  const { deleted, created, modified } = await countChangedZnodes(mainGroup.dataTree, divergedGroup.dataTree, sameData)
+const describeGroup = async ({ members, dataTree }: MembersWithSameTree, main: MembersWithSameTree): Promise<string> =>
+  formatDifferences(members, main.members, await countChangedZnodes(main.dataTree, dataTree, sameData))
+
+export function formatDifferences(
+  divergedNames: readonly NodeName[],
+  mainNames: readonly NodeName[],
+  { deleted, created, modified }: ZnodeChangeTallies,
+): string {
   const differenceCountTexts = Object.entries({ missing: deleted, extra: created, changed: modified })
     .flatMap(([kind, { count, examples }]) => examples.slice(0, 1).map(example => ({ kind, count, example })))
     .sort((a, b) => (a.example < b.example ? -1 : 1))
     .map(({ kind, count, example }) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`)
-  const differsOrDiffer = divergedGroup.members.length === 1 ? 'differs' : 'differ'
-  return `${formatFullList(divergedGroup.members)} ${differsOrDiffer} from ${formatFullList(mainGroup.members)}: ${differenceCountTexts.join(', ')}`
+  const differsOrDiffer = divergedNames.length === 1 ? 'differs' : 'differ'
+  return `${formatFullList(divergedNames)} ${differsOrDiffer} from ${formatFullList(mainNames)}: ${differenceCountTexts.join(', ')}`
 }

@@ -14,7 +14,7 @@ import {
   type ReservedResource,
 } from '../../clients/mesos/reservations.ts'
 import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
-import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnodeData, walkZnodeData } from '../../clients/zookeeper/walk/walk.ts'
 import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
@@ -145,16 +145,18 @@ export async function withWholeFolders<V extends Volume>(
 export async function walkSchedulerZnodes(
   ctx: ClusterContext,
   otherRoots: readonly string[] = [],
+  isLeftOut?: (path: string) => boolean,
 ): Promise<readonly SchedulerZnode[] | undefined> {
   const znodes: SchedulerZnode[] = []
   const isWanted = (path: string) =>
     (path === '/' || isUsualRoot(path) || otherRoots.some(root => isTouchedBy({ path }, root))) &&
-    mayLeadToSchedulerZnode(path)
-  const onZnode = ({ path, data }: WalkedZnode) => {
+    mayLeadToSchedulerZnode(path) &&
+    !isLeftOut?.(znodeKeyToPath(path))
+  const onZnode = ({ path, data }: WalkedZnodeData) => {
     const znode = readSchedulerZnode(znodeKeyToPath(path), () => data)
     if (znode) znodes.push(znode)
   }
-  const walk = withBatchClient(ctx, client => walkZnodes(client, '/', { isWanted, onZnode }))
+  const walk = withBatchClient(ctx, client => walkZnodeData(client, '/', { isWanted, onZnode }))
   const result = await ignoreMissing(walk, error => error instanceof ZookeeperRefusedError)
   return result?.unreadable.length === 0 ? znodes : undefined
 }
@@ -163,8 +165,9 @@ export async function walkSchedulerZnodes(
 export async function readLiveSchedulerZnodes(
   ctx: ClusterContext,
   otherRoots?: readonly string[],
+  mayLeaveOut?: (path: string) => boolean,
 ): Promise<readonly SchedulerZnode[]> {
-  const znodes = await walkSchedulerZnodes(ctx, otherRoots)
+  const znodes = await walkSchedulerZnodes(ctx, otherRoots, mayLeaveOut)
   if (znodes) return znodes
   for (const master of listMasterNames(ctx)) {
     const [tree] = (await compareMemberTrees(ctx, [master])).trees

@@ -2,8 +2,10 @@
 
 import type { Secret } from '../../base/secret.ts'
 import { type BatchClient, openBatchClient } from '../../clients/zookeeper/batch/client.ts'
+import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
 import { buildZookeeperConnectionOptions } from './zookeeper-session.ts'
 
 interface BatchOptions {
@@ -26,7 +28,16 @@ export async function withBatchClient<T>(
   useClient: (client: BatchClient) => Promise<T>,
   { masters: masterNames = listMasterNames(ctx), signal, ...overrides }: BatchOptions = {},
 ): Promise<T> {
-  const client = await openBatchClient({ ...(await buildZookeeperConnectionOptions(ctx, masterNames)), ...overrides })
+  const client = await openBatchClient({
+    ...(await buildZookeeperConnectionOptions(ctx, masterNames)),
+    // Both came with 3.6.
+    hasMultiRead: master =>
+      fetchZookeeperState(ctx, master).then(
+        ({ version }) => serverVersionHasTreeDigest(version) === true,
+        () => false,
+      ),
+    ...overrides,
+  })
   const dropConnection = () => client.drop('dcosctl was told to stop')
   signal?.addEventListener('abort', dropConnection)
   try {

@@ -59,20 +59,28 @@ export type ZnodeChangeTallies = Readonly<Record<ZnodeChangeKind, PathTally>>
 
 const maxExamples = 3
 
+export function createChangeTallies(): ZnodeChangeTallies {
+  const createTally = (): PathTally => ({ count: 0, examples: [] })
+  return { created: createTally(), modified: createTally(), deleted: createTally() }
+}
+
+export function tallyChange(tally: PathTally, path: string): void {
+  if (tally.count++ >= maxExamples && path > (tally.examples.at(-1) ?? '')) return
+  tally.examples.push(path)
+  tally.examples.sort().splice(maxExamples)
+}
+
 export async function countChangedZnodes(
   oldTree: DataTree,
   newTree: DataTree,
   rule: TreeComparisonRule,
   onDeleted?: (path: string) => void,
 ): Promise<ZnodeChangeTallies> {
-  const createTally = (): PathTally => ({ count: 0, examples: [] })
-  const tallies = { created: createTally(), modified: createTally(), deleted: createTally() }
+  const tallies = createChangeTallies()
   await forEachChangedZnode(oldTree, newTree, rule, (kind, key) => {
-    const [tally, path] = [tallies[kind], znodeKeyToPath(key)]
+    const path = znodeKeyToPath(key)
     if (kind === 'deleted') onDeleted?.(path)
-    if (tally.count++ >= maxExamples && path > (tally.examples.at(-1) ?? '')) return
-    tally.examples.push(path)
-    tally.examples.sort().splice(maxExamples)
+    tallyChange(tallies[kind], path)
   })
   return tallies
 }

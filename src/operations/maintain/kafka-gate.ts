@@ -1,7 +1,7 @@
 // Finds Kafka in an ensemble, and checks that its replicas are in sync, as ZooKeeper has them on record.
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import { walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import { walkZnodeData } from '../../clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
@@ -22,7 +22,7 @@ const leadsToBroker = /^(\/[^/]*){0,2}(\/brokers(\/ids(\/\d+)?)?)?$/
 export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly string[]> {
   const kafkaChroots = new Set<string>()
   await withBatchClient(ctx, client =>
-    walkZnodes(client, [pathToByteString('/')], {
+    walkZnodeData(client, [pathToByteString('/')], {
       isWanted: znodePath => leadsToBroker.test(znodePath),
       onZnode({ path }) {
         const chroot = /^(.*)\/brokers\/ids\/\d+$/.exec(znodeKeyToPath(path))?.[1]

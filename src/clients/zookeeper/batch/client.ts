@@ -39,6 +39,8 @@ export interface BatchClientOptions {
   readonly auth?: Secret
   /** The znode that this client sees as `/`, as at the end of a connection string. */
   readonly chroot?: string
+  /** Finds out whether this server is 3.6 or later. The protocol can't: an older one hangs up on a multiRead. */
+  readonly hasMultiRead?: (serverName: string) => Promise<boolean>
 }
 
 /**
@@ -77,6 +79,7 @@ export async function openBatchClient(options: BatchClientOptions): Promise<Batc
       const makeTimeout = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
       await withTimeLimit(timeoutMs / 3, client.sessionOpened, makeTimeout)
       client.enterChroot(options.chroot)
+      client.hasMultiRead = async () => (await options.hasMultiRead?.(server.name)) ?? false
       return client
     } catch (error) {
       client?.drop(errorMessage(error))
@@ -120,6 +123,7 @@ export class BatchClient {
   chroot: ByteString = ''
   #translator: ChrootTranslator | undefined
   onWatchEvent: WatchEventHandler | undefined
+  hasMultiRead = async (): Promise<boolean> => false
 
   constructor(socket: Duplex, serverName: string, sessionTimeoutMs: number, digestCredentials: Secret | undefined) {
     this.#socket = socket

@@ -60,6 +60,14 @@ export function sendMultiRead(client: BatchClient, reads: readonly QueuedRead[])
   })
 }
 
+/** Reads one znode, from a server of any version. */
+export function sendSingleRead(client: BatchClient, path: ByteString, onRead: QueuedRead['onRead']): void {
+  client.askPath(opCodes.getData, path, (error, body, zxid) => {
+    if (error !== 0) return onRead(toFailedRead(path, error), zxid)
+    onRead({ path, error, data: body.buffer(), stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid)
+  })
+}
+
 const encodeRequest = (paths: readonly ByteString[]) => (writer: FrameWriter) => {
   for (const path of paths) writer.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
   writer.int(-1).boolean(true).int(-1)

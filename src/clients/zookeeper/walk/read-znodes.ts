@@ -15,7 +15,15 @@ export interface BackedUpZnode {
   readonly acl: readonly Acl[]
   readonly lifetime: 'persistent' | 'ephemeral' | 'container' | 'ttl'
   readonly createdCount: number
+  readonly aclOrigin?: string | undefined
 }
+
+/**
+ * Names the transaction that gave a znode its ACL, if that was its creation. A later change has no zxid, and its
+ * version can come again after a restore. The time tells ensembles apart.
+ */
+export const toAclOrigin = (czxid: bigint, ctime: number, aclVersion: number): string | undefined =>
+  aclVersion === 0 ? [czxid, ctime].join() : undefined
 
 const hexNumberSchema = z.string().regex(/^0x[0-9a-f]{1,16}$/)
 
@@ -79,6 +87,7 @@ export async function parseZnodeApiDump(
         acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
         lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
         createdCount: persisted.cversion,
+        aclOrigin: toAclOrigin(BigInt(stat.czxid), stat.ctime, stat.aversion),
       },
       stat,
     )

@@ -1,10 +1,11 @@
 // Reads a subtree of ZooKeeper, with hundreds of requests at once. A leaf needs only two requests, because its stat
 // shows that it has no children. If a child is created later, the parent's pzxid shows it, and the znode counts as
-// changed. With multiRead, only its ACL needs a request of its own.
+// changed. With multiRead, only its ACL needs a request of its own, and not even that if the caller knows it.
 
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient, BatchReplyHandler } from '../batch/client.ts'
+import { type QueuedRead, sendSingleRead } from '../batch/multi-read.ts'
 import { opCodes, readAcl } from '../batch/protocol.ts'
 import { ZnodeReadQueue } from '../batch/read-queue.ts'
 import {
@@ -35,6 +36,10 @@ export interface WalkOptions {
   readonly isShallow?: boolean
   /** True if the server is known to be 3.6 or later. An older one hangs up on a multiRead. */
   readonly hasMultiRead?: boolean
+  /** Returns the ACL of the znode with this stat, where the caller knows it or has no use for it. */
+  readonly findAcl?: (path: ByteString, stat: Buffer) => readonly Acl[] | undefined
+  /** With `findAcl`: the likely size of a znode's data. Only znodes with a known size can share a multiRead. */
+  readonly guessDataBytes?: (path: ByteString) => number | undefined
   /**
    * Called for each znode, parents before children. Data and stat are views into a shared buffer, so copy what you
    * keep.
@@ -58,7 +63,7 @@ const refillDivisor = 4
 export async function walkZnodes(
   client: BatchClient,
   rootPaths: ByteString | readonly ByteString[],
-  { isWanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
+  { isWanted, isShallow = false, hasMultiRead = false, findAcl, guessDataBytes, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const zxids = new ConsistencyTracker()
@@ -85,12 +90,12 @@ export async function walkZnodes(
   function readInTwoRequests(path: ByteString): void {
     let znodeData: Buffer | null = null
     let statWithData: Buffer | undefined
-    client.askPath(opCodes.getData, path, (errorCode, bodyReader, responseZxid) => {
+    sendSingleRead(client, path, ({ error, data, stat }, responseZxid) => {
       zxids.heard(responseZxid)
-      if (errorCode !== 0) return handleError('get', path, errorCode)
-      znodeData = bodyReader.buffer()
-      statWithData = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes)
-      gotData(path, statWithData)
+      if (error !== 0) return handleError('get', path, error)
+      znodeData = data
+      statWithData = stat
+      gotData(path, stat)
     })
     client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, responseZxid) => {
       zxids.heard(responseZxid)
@@ -128,7 +133,42 @@ export async function walkZnodes(
     })
   }
 
-  const readZnode = hasMultiRead ? readAclAndQueue : readInTwoRequests
+  /** Each of them may need one more request, so they count against the window. */
+  let queuedZnodeCount = 0
+
+  function readDataFirst(path: ByteString): void {
+    const dataBytes = hasMultiRead ? guessDataBytes?.(path) : undefined
+    if (dataBytes === undefined) sendSingleRead(client, path, addAcl)
+    else {
+      queuedZnodeCount++
+      readQueue.add(path, dataBytes, (znode, responseZxid) => {
+        queuedZnodeCount--
+        addAcl(znode, responseZxid)
+      })
+    }
+  }
+
+  const addAcl: QueuedRead['onRead'] = ({ path, error, data, stat }, responseZxid) => {
+    zxids.heard(responseZxid)
+    if (error !== 0) return handleError('get', path, error)
+    const finish = (acl: readonly Acl[]) => {
+      gotData(path, stat)
+      onZnode({ path, data, acl, stat })
+    }
+    const knownAcl = findAcl?.(path, stat)
+    if (knownAcl) return finish(knownAcl)
+    client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, aclZxid) => {
+      zxids.heard(aclZxid)
+      if (errorCode !== 0) return handleError('getAcl', path, errorCode)
+      if (haveSameAcl(stat, bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)))
+        return finish(readAcl(bodyReader))
+      zxids.changed(path)
+      readInTwoRequests(path)
+    })
+  }
+
+  const readZnode = findAcl ? readDataFirst : hasMultiRead ? readAclAndQueue : readInTwoRequests
+  const countFreeSlots = () => client.freeRequestSlots - queuedZnodeCount
 
   const buildChildrenHandler =
     (path: ByteString): BatchReplyHandler =>
@@ -141,8 +181,8 @@ export async function walkZnodes(
     }
 
   const sendMoreRequests = (): void => {
-    if (client.freeRequestSlots >= client.requestWindow.requestLimit / refillDivisor || client.unansweredCount === 0) {
-      while (client.freeRequestSlots >= 2) {
+    if (countFreeSlots() >= client.requestWindow.requestLimit / refillDivisor || client.unansweredCount === 0) {
+      while (countFreeSlots() >= 2) {
         const nextPath = pendingPaths.pop()
         if (nextPath === undefined) break
         readZnode(nextPath)
@@ -155,6 +195,15 @@ export async function walkZnodes(
   await client.pumpRequests(sendMoreRequests, walkDone)
   return { bounds: zxids, unreadable: unreadablePaths }
 }
+
+export type WalkedZnodeData = Omit<WalkedZnode, 'acl'>
+
+/** Like `walkZnodes`, but without ACLs, which saves half of the requests. */
+export const walkZnodeData = (
+  client: BatchClient,
+  rootPaths: ByteString | readonly ByteString[],
+  options: Pick<WalkOptions, 'isWanted' | 'isShallow'> & { readonly onZnode: (znode: WalkedZnodeData) => void },
+): Promise<ZnodeWalkResult> => walkZnodes(client, rootPaths, { ...options, findAcl: () => [] })
 
 /** False if the znode was deleted and created again between the two stats, or got another ACL. */
 const haveSameAcl = (earlierStat: Buffer, laterStat: Buffer): boolean =>

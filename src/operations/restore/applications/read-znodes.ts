@@ -4,7 +4,7 @@ import { ignoreMissing } from '../../../base/errors.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { readCreatedChildCount, readEphemeralOwner, readMtime } from '../../../clients/zookeeper/batch/stat.ts'
 import { NoZookeeperServerError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
-import { type WalkedZnode, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnodeData, walkZnodeData } from '../../../clients/zookeeper/walk/walk.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -37,7 +37,10 @@ export async function collectApplicationZnodes(
   return znodeCollector
 }
 
-export const addWalkedZnode = (znodeCollector: ApplicationZnodeCollector, { path, data, stat }: WalkedZnode): void =>
+export const addWalkedZnode = (
+  znodeCollector: ApplicationZnodeCollector,
+  { path, data, stat }: WalkedZnodeData,
+): void =>
   znodeCollector.add(znodeKeyToPath(path), () => ({
     ...toZnodeData(data),
     isEphemeral: readEphemeralOwner(stat) !== 0n,
@@ -67,7 +70,10 @@ export async function readZnodesByPatterns(
       ({ index }) =>
         rootKeys.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
     )
-  const { unreadable } = await walkZnodes(pipe, from, { isWanted, onZnode: znode => addWalkedZnode(collector, znode) })
+  const { unreadable } = await walkZnodeData(pipe, from, {
+    isWanted,
+    onZnode: znode => addWalkedZnode(collector, znode),
+  })
   addUnreadableZnodes(collector, unreadable)
 }
 
@@ -97,7 +103,7 @@ export async function readLiveInstallations(
   if (!needsLogin && answers.every(({ status }) => status === 'rejected')) return []
   const collector = new ApplicationZnodeCollector(knownApplications)
   const liveZnodesPromise = withBatchClient(ctx, async client => {
-    const { unreadable } = await walkZnodes(client, '/', { onZnode: znode => addWalkedZnode(collector, znode) })
+    const { unreadable } = await walkZnodeData(client, '/', { onZnode: znode => addWalkedZnode(collector, znode) })
     addUnreadableZnodes(collector, unreadable)
     return [collector]
   })

@@ -117,6 +117,7 @@ export class ApplicationZnodeCollector {
 
   /** @param getZnode called only if the znode is kept */
   add(znodePath: string, getZnode: () => ApplicationZnode): void {
+    if (!this.mayKeep(znodePath)) return // `matchAll` would copy its pattern for each znode.
     for (const { 1: ownedName = '', index } of znodePath.matchAll(this.#ownedNamePattern)) {
       const root = znodePath.slice(0, index) || '/'
       const subpath = znodePath.slice(index + 1)

@@ -2,7 +2,7 @@
 
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { readEphemeralOwner } from '../../../clients/zookeeper/batch/stat.ts'
-import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { walkZnodeData } from '../../../clients/zookeeper/walk/walk.ts'
 import { findDcosSchedulerRoot, getSdkServiceName } from '../../../cluster/dcos/service-name.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
@@ -63,7 +63,7 @@ export async function findTouchedSchedulers(
 /** One whose znode can't be read counts too. */
 async function listServers(client: BatchClient, root: string): Promise<readonly string[]> {
   const servers: string[] = []
-  const { unreadable } = await walkZnodes(client, pathToByteString(getElectionPath(root)), {
+  const { unreadable } = await walkZnodeData(client, pathToByteString(getElectionPath(root)), {
     onZnode({ data, stat }) {
       if (readEphemeralOwner(stat) !== 0n) servers.push(toSingleLine(data?.toString() || 'an unknown host'))
     },

@@ -3,7 +3,7 @@
 import { refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { walkZnodeData } from '../../../clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { readSchedulerZnode, storageVersionZnode } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
@@ -43,7 +43,7 @@ export async function checkMarathonVersions(
 async function readLiveVersion(client: BatchClient, root: string): Promise<string | undefined> {
   const path = `${root}/${storageVersionZnode}`
   let version: string | undefined
-  await walkZnodes(client, pathToByteString(path), {
+  await walkZnodeData(client, pathToByteString(path), {
     isShallow: true,
     onZnode({ data }) {
       version = readSchedulerZnode(path, () => data)?.storageVersion

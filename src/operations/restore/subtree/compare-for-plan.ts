@@ -4,6 +4,7 @@ import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { findMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
 import { readSchedulerZnode } from '../../../cluster/dcos/scheduler-znodes.ts'
+import { isOfOtherSdkService } from '../../../cluster/dcos/volumes.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
@@ -34,7 +35,7 @@ export class SubtreePlanComparer {
   /** Takes every znode of the backup, since an application's rules may need those beside the subtree. */
   readonly seeBackedUpZnode = (znodeKey: string, readBackedUpZnode: () => BackedUpZnode): void => {
     const rebasedPath = this.#toTargetPath(znodeKeyToPath(znodeKey))
-    if (rebasedPath === undefined) return
+    if (rebasedPath === undefined || isOfOtherSdkService(rebasedPath, this.#targetPath)) return
     const schedulerZnode = readSchedulerZnode(rebasedPath, () => readBackedUpZnode().data)
     if (schedulerZnode) this.schedulerZnodes.push(schedulerZnode)
     this.#backupZnodes.add(rebasedPath, () => {

@@ -3,6 +3,7 @@
 import {
   readAclVersion,
   readCreatedChildCount,
+  readCtime,
   readCzxid,
   readDataVersion,
   readEphemeralOwner,
@@ -19,6 +20,7 @@ import {
   isAclOfUnfinishedRestore,
   isSameAcl,
 } from '../../../clients/zookeeper/temporary-acl.ts'
+import { toAclOrigin } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
@@ -100,6 +102,7 @@ export class SubtreeComparer {
   readonly #blockingEphemerals: ByteString[] = []
   readonly #maskedAclPaths: ByteString[] = []
   readonly #otherLockPaths = new Set<ByteString>()
+  readonly #confirmedAcls = new Set<string>()
   #diffCount = 0
   #liveZnodeCount = 0
 
@@ -112,6 +115,16 @@ export class SubtreeComparer {
   wants(path: ByteString): boolean {
     const { chroot, keptPaths } = this.#subtree
     return isRestorablePath(path, chroot) && !(keptPaths && isAtOrBelowAny(path, keptPaths))
+  }
+
+  /**
+   * Returns the live znode's ACL if it need not be read: the znode still has the one that it was created with. Each
+   * distinct ACL is read at least once, since a server may mask it, or somebody may have edited its snapshot.
+   */
+  findAcl(path: ByteString, stat: Buffer): readonly Acl[] | undefined {
+    const wanted = this.#subtree.znodes.get(path)
+    if (!wanted) return []
+    return hasAclOrigin(wanted, stat) && this.#confirmedAcls.has(JSON.stringify(wanted.acl)) ? wanted.acl : undefined
   }
 
   see({ path, data, acl, stat }: WalkedZnode): void {
@@ -136,6 +149,7 @@ export class SubtreeComparer {
     }
     const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, readDesiredData(wanted.data))
     const hasSameAcl = isSameAcl(acl, wanted.acl)
+    if (hasSameAcl && hasAclOrigin(wanted, stat)) this.#confirmedAcls.add(JSON.stringify(wanted.acl))
     if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
     else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#maskedAclPaths.push(path)
@@ -218,6 +232,9 @@ export class SubtreeComparer {
     }
   }
 }
+
+const hasAclOrigin = ({ aclOrigin }: DesiredZnode, stat: Buffer): boolean =>
+  aclOrigin !== undefined && aclOrigin === toAclOrigin(readCzxid(stat), readCtime(stat), readAclVersion(stat))
 
 function isUnder(rootPaths: ReadonlySet<ByteString>, path: ByteString, topPath: ByteString): boolean {
   if (rootPaths.size === 0) return false

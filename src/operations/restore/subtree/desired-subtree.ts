@@ -28,6 +28,8 @@ export interface DesiredZnode {
   readonly kind: 'persistent' | 'container'
   /** The number of children ever created, which is also the next sequential child's number. */
   readonly createdCount: number
+  /** A live znode with the same `toAclOrigin` has this ACL. */
+  readonly aclOrigin?: string | undefined
   /** Set if an application needs this data, so that a merge writes it too. */
   readonly isEdited?: true
   /** Set if an application needs this counter, so that it is never skipped. */
@@ -81,7 +83,7 @@ export class DesiredSubtreeBuilder {
   }
 
   /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
-  add({ path, data, acl, lifetime, createdCount: childrenEverMade }: BackedUpZnode): void {
+  add({ path, data, acl, lifetime, createdCount: childrenEverMade, aclOrigin }: BackedUpZnode): void {
     const znodeKind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
       if (this.#from === this.#targetRoot && path !== '/' && lifetime !== 'ephemeral')
@@ -108,6 +110,8 @@ export class DesiredSubtreeBuilder {
       acl,
       kind: znodeKind,
       createdCount: childrenEverMade,
+      // One transaction can create several znodes, with different ACLs.
+      aclOrigin: target === path && this.#chroot === this.#backupChroot ? aclOrigin : undefined,
     })
   }
 

@@ -10,7 +10,7 @@ import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { compareMembersAsFarAsPossible } from '../../../cluster/discovery/compare-members.ts'
+import { compareMembersAtPath } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
@@ -86,11 +86,10 @@ export async function planSubtreeRestore(
   const app = selection?.app
   const wanted = app ? await selectApp(ctx, all, app) : all
   const comparer = app ? new SubtreePlanComparer(baseAction).seeDesiredSubtree(wanted) : whole
-  // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
-  // then avoid a member that disagrees.
+  // Counts would miss a lost change of data. Later connections avoid a member that disagrees.
   const [oldestZookeeperVersion, memberComparison] = await Promise.all([
     findOldestZookeeperVersion(ctx),
-    compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
+    compareMembersAtPath(ctx, listMasterNames(ctx), { root: wanted.root, znodeCount: wanted.znodes.size }, login),
   ])
   const dcosFacts = isEnsemble(ctx)
     ? undefined
@@ -163,6 +162,7 @@ export async function planSubtreeRestore(
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
     restore,
+    size: { backedUp: wanted.znodes.size, live: difference.liveTree.znodeCount },
     service: scope.service,
     notes: [
       ...schedulers.notes,

@@ -5,7 +5,7 @@ import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { walkZnodeData } from '../../../clients/zookeeper/walk/walk.ts'
 import { nameZnodesByOwner } from '../../../cluster/dcos/znode-owners.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
@@ -160,7 +160,9 @@ export function refuseLargeZnodes(
 /** Returns the quotas that this client may read. It must have no chroot. */
 export async function readQuotas(client: BatchClient): Promise<readonly Quota[]> {
   const textByPath = new Map<ByteString, string>()
-  await walkZnodes(client, quotasPath, { onZnode: ({ path, data }) => void textByPath.set(path, String(data ?? '')) })
+  await walkZnodeData(client, quotasPath, {
+    onZnode: ({ path, data }) => void textByPath.set(path, String(data ?? '')),
+  })
   return parseQuotas(textByPath)
 }
 

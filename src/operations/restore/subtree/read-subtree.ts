@@ -4,7 +4,7 @@ import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../.
 import { OperationError } from '../../../base/errors.ts'
 import { Secret } from '../../../base/secret.ts'
 import { canAnyoneChangeChildren, canAnyoneRead } from '../../../clients/zookeeper/temporary-acl.ts'
-import { type BackedUpZnode, parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { type BackedUpZnode, parseZnodeApiDump, toAclOrigin } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { oncePerContext } from '../../../cluster/context/cache.ts'
@@ -139,16 +139,17 @@ async function visitExactTree(
     throw new StateNotInBackupError(
       `its files reach only to ${formatHex(tree.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
     )
-  for await (const [znodeKey, znode] of tree.state.znodes()) {
-    const visitedPath = znodeKey === '' ? '/' : znodeKey
-    visitZnode(visitedPath, () => toBackedUpZnode(visitedPath, znode, tree.state.rules))
-  }
+  for await (const batch of tree.state.parentsFirst())
+    for (const [znodeKey, znode] of batch) {
+      const visitedPath = znodeKey === '' ? '/' : znodeKey
+      visitZnode(visitedPath, () => toBackedUpZnode(visitedPath, znode, tree.state.rules))
+    }
   return `the state at ${formatHex(tree.zxid)}`
 }
 
 function toBackedUpZnode(
   path: ByteString,
-  { data, acl, ephemeralOwner, cversion }: Znode,
+  { data, acl, ephemeralOwner, cversion, czxid, ctime, aversion }: Znode,
   replayRules: ReplayRulesVersion,
 ): BackedUpZnode {
   return {
@@ -157,6 +158,7 @@ function toBackedUpZnode(
     acl: acl ?? [],
     lifetime: getLifetime(ephemeralOwner, replayRules),
     createdCount: cversion,
+    aclOrigin: toAclOrigin(czxid, ctime, aversion),
   }
 }
 

@@ -6,7 +6,7 @@ import { readAclVersion } from '../../../clients/zookeeper/batch/stat.ts'
 import { isAboveQuotas } from '../../../clients/zookeeper/protected-paths.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { isAclOfUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
-import { type WalkedZnode, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnodeData, walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
 import { type ApplySubtreeOptions, applySubtreeDiff, ConcurrentZnodeChangeError } from './apply.ts'
 import {
   type AncestorZnodeState,
@@ -30,13 +30,19 @@ export async function compareSubtree(
   client: BatchClient,
   subtree: DesiredSubtree,
   modeAndCutoff: SubtreeRestoreModeAndCutoff,
-  onZnode?: (znode: WalkedZnode) => void,
+  onZnode?: (znode: WalkedZnodeData) => void,
 ): Promise<SubtreeComparison> {
-  await client.sync()
+  const [hasMultiRead] = await Promise.all([client.hasMultiRead(), client.sync()])
   const ancestorStates = await Promise.all(subtree.ancestors.map(async ancestor => inspectAncestor(client, ancestor)))
   const comparer = new SubtreeComparer(subtree, modeAndCutoff)
   const { bounds: zxidBounds, unreadable } = await walkZnodes(client, subtree.root, {
     isWanted: path => comparer.wants(path) || isAboveQuotas(path, subtree.chroot),
+    hasMultiRead,
+    findAcl: (path, stat) => comparer.findAcl(path, stat),
+    guessDataBytes(path) {
+      const wanted = subtree.znodes.get(path)
+      return wanted && (wanted.data?.length ?? 0)
+    },
     onZnode: liveZnode => {
       comparer.see(liveZnode)
       onZnode?.(liveZnode)

@@ -4,10 +4,12 @@ import { DcosctlError, OperationError } from '../../../base/errors.ts'
 import { minDrainMesosVersion } from '../../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../../clients/mesos/master.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { serviceZnodePrefix } from '../../../cluster/dcos/service-name.ts'
 import {
   type AgentVolumes,
   compareVolumes,
   findVolumesAtRisk,
+  isOfOtherSdkService,
   type UnknownVolume,
   type Volume,
   type VolumesAtRisk,
@@ -57,7 +59,12 @@ export async function assessVolumes(
 ): Promise<AssessedVolumes> {
   const roots = [...new Set(restored.znodes.map(({ root }) => root))]
   const seen = await surveyVolumes(ctx)
-  const atRisk = findVolumesAtRisk(seen, live ?? (await readLiveSchedulerZnodes(ctx, roots)), restored)
+  const compare = async (mayLeaveOut?: (path: string) => boolean) =>
+    findVolumesAtRisk(seen, live ?? (await readLiveSchedulerZnodes(ctx, roots, mayLeaveOut)), restored)
+  // Other SDK services can only lessen a risk, by knowing a volume too, or suffer when agents are deactivated for one.
+  const alone = await compare(path => isOfOtherSdkService(path, restored.path))
+  const isHarmless = alone.destroyed.length + alone.orphaned.length + alone.unasked.length === 0
+  const atRisk = isHarmless || !restored.path.startsWith(serviceZnodePrefix) ? alone : await compare()
   const isOld = async () =>
     isOlderMesosVersion(await fetchMesosVersion(await getMesosLeaderClient(ctx)), minDrainMesosVersion)
   const mayKeep = atRisk.destroyed.length + atRisk.unasked.length > 0

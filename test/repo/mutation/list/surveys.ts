@@ -14,6 +14,14 @@ export const surveyMutations: readonly Mutation[] = [
     tests,
   },
   {
+    name: 'survey/members-at-path',
+    rule: 'A restore by path notices members that disagree about that path, although their counts are the same.',
+    file: 'src/cluster/discovery/compare-members.ts',
+    find: '{ ...counts, ...served }',
+    replace: 'counts',
+    tests: ['test/unit/operations/restore/subtree/restore-subtree.test.ts'],
+  },
+  {
     name: 'survey/after-waiting',
     rule: 'A backup that has waited for another run does not plan with answers from before.',
     file: 'src/runs/backup-command/when-not-busy.ts',

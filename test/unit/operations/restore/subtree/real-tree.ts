@@ -11,10 +11,7 @@ import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../../../src/formats/zookeeper/acl.ts'
 import type { LockFenceZnode } from '../../../../../src/operations/restore/subtree/apply.ts'
 import type { SubtreeRestoreModeAndCutoff } from '../../../../../src/operations/restore/subtree/compare.ts'
-import {
-  type DesiredSubtree,
-  DesiredSubtreeBuilder,
-} from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
+import type { DesiredSubtree } from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
 import {
   reconcileSubtree,
   type SubtreeRestoreCounts,
@@ -62,6 +59,7 @@ export function realServer(heapMb = 64): {
         endpoints: [found()],
         timeoutMs: hangLimitMs,
         chroot,
+        hasMultiRead: async () => true,
         ...(auth ? { auth } : {}),
       })
       pipes.push(pipe)
@@ -79,11 +77,7 @@ export const znode = (path: string, over: Partial<BackedUpZnode> = {}): BackedUp
   ...over,
 })
 
-export function wantedOf(znodes: readonly BackedUpZnode[], from: string, to = from): DesiredSubtree {
-  const wanted = new DesiredSubtreeBuilder(from, to)
-  for (const each of znodes) wanted.add(each)
-  return wanted.result()
-}
+export { wantedOf } from './backed-up-tree.ts'
 
 export const restored = (pipe: BatchClient, wanted: DesiredSubtree, rule = overwrite): Promise<SubtreeRestoreCounts> =>
   reconcileSubtree(pipe, wanted, rule, {

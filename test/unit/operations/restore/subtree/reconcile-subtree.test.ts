@@ -1,10 +1,11 @@
 // A subtree restored through a real ZooKeeper server holds what the backup says: data, null and empty, ACLs, the next sequence number.
 // @module-tag slow
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { type BatchClient, openBatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
-import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { opCodes, writeAcl } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
 import { buildAclForUnfinishedRestore } from '../../../../../src/clients/zookeeper/temporary-acl.ts'
+import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
 import { CONTAINER_OWNER } from '../../../../../src/formats/zookeeper/tree.ts'
@@ -13,7 +14,7 @@ import {
   ConcurrentZnodeChangeError,
   WriteAfterLostLockError,
 } from '../../../../../src/operations/restore/subtree/apply.ts'
-import { isSubtreeDiffEmpty } from '../../../../../src/operations/restore/subtree/compare.ts'
+import { getDiffEntryPath, isSubtreeDiffEmpty } from '../../../../../src/operations/restore/subtree/compare.ts'
 import {
   compareSubtree,
   reconcileSubtree,
@@ -23,6 +24,7 @@ import fc from '../../../../utils/fast-check.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
 import { znodesIn } from '../../../formats/zookeeper/printed.ts'
+import { backUp } from './backed-up-tree.ts'
 import { cutAfter } from './cut-line.ts'
 import {
   create,
@@ -50,6 +52,43 @@ describe(name, unless(why), () => {
   const freshTop = () => `/top${tops++}`
   const mine = { perms: 31, scheme: 'digest', id: digestOf('operator:secret') }
   const theirs = [{ perms: 31, scheme: 'digest', id: digestOf('somebody:else') }]
+
+  test.for([
+    [true, 600],
+    [false, 1600],
+  ] as const)(
+    'an unchanged tree is compared in few requests, and changes show (multiRead: %s)',
+    async ([isNew, limit]) => {
+      const [pipe, top] = [await server.pipe(user), freshTop()]
+      pipe.hasMultiRead = async () => isNew
+      const children = Array.from({ length: 1000 }, (_, n) => znode(`${top}/n${n}`))
+      await restored(pipe, wantedOf([znode(top), ...children], top))
+      const setAcl = (name: string, acl: typeof open) =>
+        pipe.call(opCodes.setAcl, 'setAcl', to => writeAcl(to.string(`${top}/${name}`), acl).int(-1))
+      const compare = async (backup: readonly BackedUpZnode[]) => {
+        const { acls, sets } = (await compareSubtree(pipe, wantedOf(backup, top), overwrite)).difference
+        return [acls, sets].map(list => list.map(entry => getDiffEntryPath(entry).slice(top.length + 1)).sort())
+      }
+      const backup = await backUp(pipe, top)
+      const ask = vi.spyOn(pipe, 'ask')
+
+      expect(await compare(backup)).toEqual([[], []])
+      expect(ask.mock.calls.length).toBeLessThan(limit)
+
+      await setAcl('n1', [mine])
+      await pipe.call(opCodes.setData, 'set', to => to.string(`${top}/n2`).buffer(null).int(-1))
+      await pipe.call(opCodes.delete, 'delete', to => to.string(`${top}/n3`).int(-1))
+      await restored(pipe, wantedOf([znode(`${top}/n3`, { acl: [mine] })], `${top}/n3`))
+      expect(await compare(backup)).toEqual([['n1', 'n3'], ['n2']])
+
+      // The same version with another ACL, as after a whole restore; and an ACL that was replaced in the snapshot.
+      const edited = (await backUp(pipe, top)).map(each => ({
+        ...each,
+        acl: each.path.endsWith('/n1') ? open : each.path.endsWith('/n4') ? theirs : each.acl,
+      }))
+      expect(await compare(edited)).toEqual([['n1', 'n4'], []])
+    },
+  )
 
   test('a subtree that is too large to keep in memory is created, compared and set right', async () => {
     const [pipe, top] = [await server.pipe(), freshTop()]
@@ -445,7 +484,7 @@ describe(name, unless(why), () => {
         if (key !== 'ask') return typeof value === 'function' ? value.bind(target) : value
         return async (...args: Parameters<BatchClient['ask']>) => {
           if (args[0] === opCodes.multi) overtaking ??= create(writer, `${top}/c`)
-          await overtaking
+          if (args[0] !== opCodes.multiRead) await overtaking
           target.ask(...args)
         }
       },

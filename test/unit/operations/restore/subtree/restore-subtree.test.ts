@@ -4,11 +4,16 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Duplex, PassThrough } from 'node:stream'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
+import { buildRestoreSubtreePlan } from '../../../../../runbooks/restore-subtree.ts'
 import { openBackupObjectPinnedByDigest } from '../../../../../src/backup/read/open-pinned-object.ts'
+import { OperationError } from '../../../../../src/base/errors.ts'
+import type { Host } from '../../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
+import { compareMembersAtPath } from '../../../../../src/cluster/discovery/compare-members.ts'
 import * as inspect from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../../../src/formats/zookeeper/open-archive.ts'
 import { readTransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
@@ -29,10 +34,11 @@ import { unless } from '../../../../utils/needs.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { ownKey } from '../../../../utils/signing.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
+import { connectAsApplication } from '../../../clients/zookeeper/plain-client.ts'
 import { fixture, truth } from '../../../formats/zookeeper/fixtures.ts'
 import { contentOf } from '../../../store/content-of.ts'
 import { circumstances } from '../../../store/sample-backup.ts'
-import { create, held, realServer } from './real-tree.ts'
+import { create, digestOf, held, realServer, restored, znode as toZnode, wantedOf } from './real-tree.ts'
 
 const name = 'a subtree from a backup'
 const why = ensembleUnavailable
@@ -49,8 +55,46 @@ const znode = z.object({
 const of34 = truth('3.4.14-stopped.expected.jsonl.gz')
 const znodes34 = of34.znodes.map(line => znode.parse(JSON.parse(line)))
 
+/** A connection that leads to `words` if it begins with a four-letter word, and else to `sessions`. */
+function splitByFirstRequest(words: Duplex, sessions: Duplex): Duplex {
+  const [readable, writable] = [new PassThrough(), new PassThrough()]
+  writable.once('data', (first: Buffer) => {
+    const [used, unused] = first.length <= 5 ? [words, sessions] : [sessions, words]
+    unused.destroy()
+    used.on('error', () => readable.end()).write(first)
+    writable.pipe(used).pipe(readable)
+  })
+  return Duplex.from({ readable, writable })
+}
+
+test("the time limits of the comparisons, and of the schedulers' stop, grow with the subtree", () => {
+  const limitsOf = (backedUp: number, live: number) => {
+    const timing = { within: 120, every: 5, steady: 0 }
+    const plan = buildRestoreSubtreePlan({
+      cluster: { name: 'orchard', id: 'any' },
+      masters: ['m1'],
+      restore: { source: { backup }, path: '/a', into: '/a' } as SubtreeRestore,
+      notes: [],
+      accepted: [],
+      timeouts: { cluster: timing, master: timing, agent: timing },
+      touchesScheduler: true,
+      stop: { units: [] },
+      size: { backedUp, live },
+    })
+    return JSON.stringify(plan.stages[1])
+      .match(/"(within|backAfter)":\d+/g)
+      ?.join()
+  }
+
+  expect(limitsOf(10, 10)).toBe('"backAfter":240,"within":120,"within":120')
+  expect(limitsOf(10, 1_000_000)).toBe('"backAfter":240,"within":1120,"within":1120')
+  expect(limitsOf(1_000_000, 0)).toBe('"backAfter":5000,"within":1120,"within":1120')
+})
+
 describe(name, unless(why), () => {
   const server = realServer()
+  /** The same requests give the znodes below /app the same zxids there, so it can be a member that has lost a write. */
+  const fork = realServer()
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-subtree-'))
   const store = createDirectoryStore(folder)
   let ctx: ClusterContext
@@ -76,13 +120,17 @@ describe(name, unless(why), () => {
     )
     manifest = await writer.commit(circumstances)
     const pipe = await server.pipe()
-    await create(pipe, '/dcosctl')
-    await create(pipe, '/dcosctl/token', Buffer.from('1\n'))
+    for (const each of [pipe, await fork.pipe()]) {
+      await create(each, '/dcosctl')
+      await create(each, '/dcosctl/token', Buffer.from('1\n'))
+      for (const path of ['', '/data', '/acl', '/queue', '/queue/a', '/busy']) await create(each, `/app${path}`)
+      await create(each, '/app/data/below')
+    }
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  const planned = (only: string, over: Partial<RestoreOptions> = {}): Promise<DcosPlan> =>
-    planSubtreeRestore(ctx, manifest, {
+  const planned = (only: string, over: Partial<RestoreOptions> = {}, cluster = ctx): Promise<DcosPlan> =>
+    planSubtreeRestore(cluster, manifest, {
       scope: { kind: 'path', path: only },
       at: undefined,
       into: undefined,
@@ -113,6 +161,100 @@ describe(name, unless(why), () => {
   const ask = (subtree: SubtreeRestore) =>
     gateChecks['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, ctx, context().signal)
 
+  describe('its members', () => {
+    /** These masters are the fork. The fake nodes answer `srvr`, so that all report the same count. */
+    function withFork(...forked: readonly string[]) {
+      const fake = fakeContext({ store })
+      const copied: string[] = []
+      const host = async (node: string): Promise<Host> => ({
+        ...fake.node(node).host,
+        async stream() {
+          copied.push(node)
+          throw new OperationError('no files')
+        },
+        connect: async (port, options) =>
+          splitByFirstRequest(
+            await fake.node(node).host.connect(port, options),
+            await (forked.includes(node) ? fork : server).member.connect(options.timeoutMs),
+          ),
+      })
+      const forkedCtx = { ...fake.ctx, hosts: { host, close: async () => {} } }
+      const compare = (root: string, znodeCount = 1) =>
+        compareMembersAtPath(forkedCtx, fake.masters, { root, znodeCount })
+      return { ctx: forkedCtx, copied, compare }
+    }
+
+    test('that disagree about the path are named in the plan, which compares with the others', async () => {
+      const app = await connectAsApplication([server.member])
+      await app.set('/app/data/below', 'new')
+      await app.create('/app/data/below/child')
+      await app.close()
+      const { ctx: forkedCtx, copied } = withFork('m1')
+      const leaf = znodes34.findLast(({ path, stat }) => path.startsWith('/marathon/') && stat.ephemeralOwner === '0x0')
+
+      const notes = noteTexts(await planned(leaf?.path ?? '', { into: '/app/data' }, forkedCtx)).join('\n')
+
+      expect(notes).toContain(
+        'members disagree: m1 differs from m2 and m3: 1 changed znode (/app/data/below), 1 missing znode (/app/data/below/child). This plan compares with the majority',
+      )
+      expect(notes).toContain('/app/data now: 3 znodes')
+      expect(copied).toEqual([])
+    })
+
+    test('that have lost an ACL or a deletion are found, but only below the path', async () => {
+      const app = await connectAsApplication([server.member])
+      await app.makeReadOnly('/app/acl')
+      await app.delete('/app/queue/a')
+      await app.close()
+      const { compare } = withFork('m3')
+
+      expect((await compare('/app/acl')).differenceTexts).toEqual([
+        'm3 differs from m1 and m2: 1 changed znode (/app/acl)',
+      ])
+      expect(await compare('/app/queue')).toMatchObject({
+        groups: [['m1', 'm2'], ['m3']],
+        hasMajority: true,
+        differenceTexts: ['m3 differs from m1 and m2: 1 extra znode (/app/queue/a)'],
+      })
+      expect((await compare('/dcosctl')).groups).toEqual([['m1', 'm2', 'm3']])
+    })
+
+    test('agree while a client keeps writing there', async () => {
+      const app = await connectAsApplication([server.member])
+      const stop = new AbortController()
+      const keep = async (write: () => Promise<unknown>) => {
+        while (!stop.signal.aborted) await write()
+      }
+      const writing = Promise.all([
+        keep(() => app.set('/app/busy', 'again')),
+        keep(async () => app.delete(await app.create('/app/busy/lock'))),
+        keep(async () => app.delete(await app.create('/app/busy/item', '', 'sequential'))),
+      ])
+      const { compare, copied } = withFork()
+      const groupCounts: number[] = []
+
+      while (groupCounts.length < 5) groupCounts.push((await compare('/app/busy')).groups.length)
+      stop.abort()
+      await writing.finally(() => app.close())
+
+      expect([new Set(groupCounts), copied]).toEqual([new Set([1]), []])
+    })
+
+    test('are compared by their files if the path is most of the tree, or not all of it may be read', async () => {
+      const acl = [{ perms: 31, scheme: 'digest', id: digestOf('somebody:else') }]
+      await restored(await server.pipe(), wantedOf([toZnode('/locked', { acl })], '/locked'))
+
+      for (const [root, znodeCount] of [
+        ['/app', 1000],
+        ['/locked', 1],
+      ] as const) {
+        const { compare, copied } = withFork()
+        await compare(root, znodeCount)
+        expect(copied).toEqual(['m1', 'm2', 'm3'])
+      }
+    })
+  })
+
   test('a znode that the servers are known to refuse ends the plan', () => {
     const creating = (bytes: number) => ({
       creates: [{ znode: { path: '/big', data: Buffer.alloc(bytes) } as DesiredZnode, needsTemporaryAcl: false }],
@@ -142,7 +284,7 @@ describe(name, unless(why), () => {
 
     expect(await look(subtree)).toBe('in-place')
     expect(await ask(subtree)).toMatchObject({ well: true })
-    const restored = await held(await server.pipe(), '/from-3.4')
+    const live = await held(await server.pipe(), '/from-3.4')
     const wanted = znodes34.filter(
       ({ path, stat }) =>
         stat.ephemeralOwner === '0x0' && !path.startsWith('/zookeeper') && !path.startsWith('/mesos/log_replicas/'),
@@ -150,7 +292,7 @@ describe(name, unless(why), () => {
     const seen = wanted.filter(({ acl }) => acl.some(({ scheme, perms }) => scheme === 'world' && perms & 1))
     expect(seen.length).toBeGreaterThan(100)
     for (const { path, dataBase64, acl, persisted } of seen) {
-      const found = restored.get(`/from-3.4${path === '/' ? '' : Buffer.from(path).toString('latin1')}`)
+      const found = live.get(`/from-3.4${path === '/' ? '' : Buffer.from(path).toString('latin1')}`)
       if (found === undefined) continue // below one that only others may read
       // Who may not administer a znode is shown no digests.
       const shown = acl.map(entry => {
@@ -159,7 +301,7 @@ describe(name, unless(why), () => {
       })
       expect({ path, ...found }).toEqual({ path, data: dataBase64, acl: shown, next: persisted.cversion })
     }
-    expect(restored.size).toBeGreaterThan(100)
+    expect(live.size).toBeGreaterThan(100)
   })
 
   test('at an earlier zxid, and at a time, which is that of the last transaction before it', async () => {

@@ -31,6 +31,7 @@ import {
   readZnodes,
   recordedTree,
   sdkTree,
+  sdkVolume,
   type Tree,
   without,
 } from './recorded.ts'
@@ -52,6 +53,31 @@ function cluster(live: Tree = recordedTree) {
   fake.node(holder.name).flags = { work_dir: '/srv/mesos' }
   return { fake, holder, other: defined(fake.agents.find(agent => agent !== holder)) }
 }
+
+test("a restore of one SDK service reads the others' znodes only if a volume is at risk", async () => {
+  const service = { name: 'db', role: 'db-role', frameworkId: 'F', isLabelled: true }
+  const original = sdkTree(service, { 'node-0': { volume: 'first' }, 'node-1': { volume: 'second' } })
+  const { fake, holder } = cluster()
+  holder.reserved = [sdkVolume(service, 'first'), sdkVolume(service, 'second')]
+  const other = sdkTree({ ...service, name: 'other', frameworkId: 'G' }, {})
+  const assess = async (name: string, tasks: Parameters<typeof sdkTree>[1]) => {
+    const read = new Set<string>()
+    vi.mocked(readLiveSchedulerZnodes).mockImplementation(async (_ctx, _roots, mayLeaveOut) => {
+      const znodes = readZnodes({ ...original, ...other }).filter(({ path }) => !mayLeaveOut?.(path))
+      for (const { root } of znodes) read.add(root)
+      return znodes
+    })
+    const znodes = readZnodes(sdkTree({ ...service, name }, tasks))
+    const { destroyed } = await assessVolumes(fake.ctx, { znodes, path: `/dcos-service-${name}`, how: 'mirror' })
+    return [destroyed.map(({ id }) => id), read.has('/dcos-service-other')]
+  }
+  const first = { 'node-0': { volume: 'first' } }
+
+  expect(await assess('db', { ...first, 'node-1': { volume: 'second' } })).toEqual([[], false])
+  expect(await assess('db', first)).toEqual([['volume-second'], true])
+  // The original still knows the volume that a copy lacks.
+  expect(await assess('copy', first)).toEqual([[], true])
+})
 
 const older = without('data_paused.instance')
 const accepted = ['lose-volumes']
