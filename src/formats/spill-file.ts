@@ -16,6 +16,9 @@ const tagBytes = 16
 const minFreeBytes = 256 * 1024 * 1024
 const bytesBetweenSpaceChecks = 16 * 1024 * 1024
 
+/** Holds what was read until it is decrypted. A new buffer for each read would wait long for the garbage collector. */
+const scratch = Buffer.allocUnsafeSlow(256 * 1024 + tagBytes)
+
 const closeForgotten = new FinalizationRegistry(closeSync)
 
 /** No offset is used twice, so it can be the nonce. */
@@ -23,6 +26,11 @@ function toNonce(offset: number): Buffer {
   const nonce = Buffer.alloc(12)
   nonce.writeUIntBE(offset, 0, 6)
   return nonce
+}
+
+/** The collector would let tens of megabytes pile up. */
+export function freeNow({ buffer, length }: Buffer): void {
+  if (buffer instanceof ArrayBuffer && buffer.byteLength === length) buffer.transfer(0)
 }
 
 const foldersWithoutRoom = new Set<string>()
@@ -78,8 +86,7 @@ export class SpillFile {
       const cipher = createCipheriv(algorithm, this.#encryptionKey, toNonce(offset))
       const ciphertext = cipher.update(plaintext)
       const writtenBytes = writevSync(this.#open(), [ciphertext, cipher.final(), cipher.getAuthTag()], offset)
-      // Frees it now. The collector would let tens of megabytes pile up.
-      if (ciphertext.buffer.byteLength === length) ciphertext.buffer.transfer(0)
+      freeNow(ciphertext)
       return writtenBytes === length + tagBytes ? { offset, length } : undefined
     } catch {
       this.#hasSpace = false
@@ -89,8 +96,9 @@ export class SpillFile {
 
   /** @throws Error if the file does not hold what was written */
   read({ offset, length }: SpilledBytes): Buffer {
-    const stored = Buffer.allocUnsafe(length + tagBytes)
-    readSync(this.#open(), stored, 0, stored.length, offset)
+    const storedBytes = length + tagBytes
+    const stored = storedBytes <= scratch.length ? scratch.subarray(0, storedBytes) : Buffer.allocUnsafe(storedBytes)
+    if (readSync(this.#open(), stored, 0, storedBytes, offset) < storedBytes) stored.fill(0)
     const decipher = createDecipheriv(algorithm, this.#encryptionKey, toNonce(offset)).setAuthTag(
       stored.subarray(length),
     )

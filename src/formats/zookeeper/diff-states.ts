@@ -45,6 +45,7 @@ export async function* diffDataTrees(
       totalBytes += key.length + dataBytes
     },
   )
+  if (differingKeys.size === 0) return
   const keyDiffers = (key: string) => differingKeys.has(key)
   // A small set of differences is loaded at once, and a large one in ranges.
   const maxHeldBytes = totalBytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes

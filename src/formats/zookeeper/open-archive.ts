@@ -89,7 +89,7 @@ export async function spillZookeeperArchive(
     async *open(name) {
       const file = fileByName.get(name)
       if (!file) throw new Error(`${name} is not in the archive`)
-      for (const piece of buffer.pieces(file.start, file.end)) {
+      for (const piece of buffer.stream(file.start, file.end)) {
         // Sessions and SSH connections must get their turn.
         await setImmediate()
         yield piece

@@ -15,12 +15,25 @@ const HELD_BYTES = 16
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
 /** Decodes a snapshot's znode. Its data is a view, not a copy. */
-export const snapshotZnodeToZnode = (znode: SnapshotZnode, childCount: number, aclTable: AclTable): Znode => ({
-  ...znode.stat,
-  data: znode.data,
-  acl: znode.isOpen ? OPEN_ACL : aclTable.get(znode.aclId),
-  children: childCount,
-})
+export function snapshotZnodeToZnode(znode: SnapshotZnode, children: number, aclTable: AclTable): Znode {
+  // A spread would take several times as long.
+  const { czxid, mzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner, pzxid } = znode.stat
+  const acl = znode.isOpen ? OPEN_ACL : aclTable.get(znode.aclId)
+  return {
+    czxid,
+    mzxid,
+    ctime,
+    mtime,
+    version,
+    cversion,
+    aversion,
+    ephemeralOwner,
+    pzxid,
+    data: znode.data,
+    acl,
+    children,
+  }
+}
 
 export class UnchangedZnodeStats {
   readonly #replayRules: ReplayRulesVersion

@@ -25,18 +25,27 @@ export const readDigestWord = (digest: Digest, word: number): number =>
 export function createZnodeHasher({ statFields }: TreeComparisonRule): (znodeKey: string, znode: Znode) => Digest {
   const textByAcl = new Map<readonly Acl[] | undefined, string>()
   let buffer = Buffer.allocUnsafeSlow(64 * 1024)
+  let view = new DataView(buffer.buffer)
+  const statBytes = 8 * statFields.length
   return (key, znode) => {
     const { acl, data } = znode
     const aclText =
       textByAcl.get(acl) ?? JSON.stringify((acl ?? []).map(({ perms, scheme, id }) => [perms, scheme, id]))
     textByAcl.set(acl, aclText)
     // With the lengths, no two znodes give the same bytes.
-    let head = `${data?.length} ${key.length} ${key}${aclText}`
-    for (const field of statFields) head += `${znode[field]} `
-    const length = head.length + (data?.length ?? 0)
-    if (length > buffer.length) buffer = Buffer.allocUnsafeSlow(2 * length)
-    buffer.write(head, 'latin1')
-    data?.copy(buffer, head.length)
+    const head = `${data?.length} ${key.length} ${key}${aclText}`
+    const length = statBytes + head.length + (data?.length ?? 0)
+    if (length > buffer.length) {
+      buffer = Buffer.allocUnsafeSlow(2 * length)
+      view = new DataView(buffer.buffer)
+    }
+    for (const [index, field] of statFields.entries()) {
+      const value = znode[field]
+      if (typeof value === 'bigint') view.setBigUint64(8 * index, value)
+      else view.setFloat64(8 * index, value)
+    }
+    buffer.write(head, statBytes, 'latin1')
+    if (data) buffer.set(data, statBytes + head.length)
     return digestOf(buffer.subarray(0, length))
   }
 }

@@ -1,7 +1,8 @@
 // Measures each SDK service's data in ZooKeeper: its size, its age, and whether a client is connected.
 
 import { readCtime, readCzxid, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
-import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import { type WalkedZnodeData, walkZnodeData } from '../../clients/zookeeper/walk/walk.ts'
+import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { readSdkServiceIds, type SdkServiceIds } from '../../cluster/dcos/scheduler-znodes.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
@@ -35,49 +36,65 @@ export interface ServiceZnodeScan {
   readonly lastZxid: bigint
 }
 
+interface ServiceTally {
+  readonly createdMs: number
+  znodes: number
+  bytes: number
+  changedMs: number
+  held: number
+  newestCzxid: bigint
+}
+
 export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
-  const summaryByService = new Map<string, ServiceZnodeSummary>()
-  const idsByService = new Map<string, readonly SdkServiceIds[]>()
-  const addIds = (path: string, data: Uint8Array | null) => {
-    const key = getServiceKey(path)
-    if (path !== '/')
-      idsByService.set(key, [...(idsByService.get(key) ?? []), ...readSdkServiceIds(znodeKeyToPath(path), data)])
-  }
+  const tallyByService = new Map<string, ServiceTally>()
+  const idsByService = new Map<string, SdkServiceIds[]>()
+  const addIds = (key: string, path: string, data: Uint8Array | null) =>
+    getOrCreate(idsByService, key, () => []).push(...readSdkServiceIds(znodeKeyToPath(path), data))
   const { unreadable, bounds: zxidBounds } = await withBatchClient(ctx, batchClient =>
-    walkZnodes(batchClient, '/', {
+    walkZnodeData(batchClient, '/', {
       isWanted: candidatePath => candidatePath.startsWith(serviceZnodePrefix),
       onZnode: znode => {
-        add(summaryByService, znode)
-        addIds(znode.path, znode.data)
+        if (znode.path === '/') return
+        const key = getServiceKey(znode.path)
+        add(
+          getOrCreate(tallyByService, key, () => createTally(znode)),
+          znode,
+        )
+        addIds(key, znode.path, znode.data)
       },
     }),
   )
-  for (const path of unreadable) addIds(path, null)
+  for (const path of unreadable) if (path !== '/') addIds(getServiceKey(path), path, null)
+  const summaryByService = new Map([...tallyByService].map(([key, tally]) => [key, summarize(key, tally)]))
   return { summaryByService, idsByService, unreadable: unreadable.map(znodeKeyToPath), lastZxid: zxidBounds.last }
 }
 
 const getServiceKey = (path: string): string =>
   znodeKeyToPath(path.split('/', 2).join('/')).slice(serviceZnodePrefix.length)
 
-function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
-  if (path === '/') return
-  const serviceKey = getServiceKey(path)
-  const znodeMtimeIso = new Date(readMtime(stat)).toISOString()
-  const serviceSummary = summaryByService.get(serviceKey) ?? {
-    path: serviceZnodePrefix + serviceKey,
-    znodes: 0,
-    bytes: 0,
-    created: new Date(readCtime(stat)).toISOString(),
-    changed: znodeMtimeIso,
-    held: 0,
-    newestCzxid: '0x0',
-  }
-  summaryByService.set(serviceKey, {
-    ...serviceSummary,
-    znodes: serviceSummary.znodes + 1,
-    bytes: serviceSummary.bytes + (data?.length ?? 0),
-    changed: [znodeMtimeIso, serviceSummary.changed].sort()[1] ?? znodeMtimeIso,
-    held: serviceSummary.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
-    newestCzxid: formatHex(maxZxid(BigInt(serviceSummary.newestCzxid), readCzxid(stat))),
-  })
+const createTally = ({ stat }: WalkedZnodeData): ServiceTally => ({
+  createdMs: readCtime(stat),
+  znodes: 0,
+  bytes: 0,
+  changedMs: 0,
+  held: 0,
+  newestCzxid: 0n,
+})
+
+function add(tally: ServiceTally, { data, stat }: WalkedZnodeData): void {
+  tally.znodes++
+  tally.bytes += data?.length ?? 0
+  tally.changedMs = Math.max(tally.changedMs, readMtime(stat))
+  if (readEphemeralOwner(stat) !== 0n) tally.held++
+  tally.newestCzxid = maxZxid(tally.newestCzxid, readCzxid(stat))
 }
+
+const summarize = (key: string, { znodes, bytes, held, ...tally }: ServiceTally): ServiceZnodeSummary => ({
+  path: serviceZnodePrefix + key,
+  znodes,
+  bytes,
+  created: new Date(tally.createdMs).toISOString(),
+  changed: new Date(tally.changedMs).toISOString(),
+  held,
+  newestCzxid: formatHex(tally.newestCzxid),
+})

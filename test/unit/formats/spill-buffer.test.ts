@@ -16,6 +16,10 @@ test('every range reads as it was appended, also between the appends', () => {
         buffer.append(bytes)
         all = Buffer.concat([all, bytes])
         const [start = 0, end = 0] = ends.map(at => at % (all.length + 1)).sort((a, b) => a - b)
+        const streamed = Array.from(buffer.stream(start, end), piece =>
+          end - start > blockBytes ? Buffer.from(piece) : piece,
+        )
+        expect(Buffer.concat(streamed)).toEqual(all.subarray(start, end))
         return { found: buffer.read(start, end), wanted: all.subarray(start, end) }
       })
       for (const { found, wanted } of reads) expect(found).toEqual(wanted)
