@@ -40,7 +40,7 @@ const groups = [
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
   {
     name: 'cluster',
-    test: /\/src\/(cluster\/open\.ts|entry\/list-backups\.ts|clients\/http\/(?!tunnel)|store\/directory\.ts)/,
+    test: /\/src\/(cluster\/(open|config\/proxy-options)\.ts|entry\/list-backups\.ts|clients\/http\/(?!tunnel)|store\/directory\.ts)/,
     priority: 1.2,
   },
   // Without this group, `status` and `check` would load all runbooks.
