@@ -14,7 +14,7 @@ function withQuotaUsedUp(isDelayed: boolean): ClusterContext {
   const fake = fakeContext({ agents: 1 })
   const app = { id: '/billing', role: 'slave_public', cpus: 0.1, instances: 2, tasksRunning: 0, tasksUnhealthy: 0 }
   fake.marathon.apps.push(app)
-  fake.marathon.queue = [{ app, since: '2020-01-01T00:00:00Z', delay: { overdue: !isDelayed } }]
+  Object.assign(fake.marathon, { queue: [{ app, since: '2020-01-01T00:00:00Z', delay: { overdue: !isDelayed } }] })
   async function host(name: string) {
     const inner = await fake.ctx.hosts.host(name)
     const http = async (request: HttpRequest) =>
