@@ -7,7 +7,7 @@ export const appStatus = (index: number) => ({
   container: {
     type: 'DOCKER',
     docker: { image: `registry.example/team-${index % 50}/service:${index}.0.1`, privileged: false, parameters: [] },
-    volumes: [{ containerPath: '/data', hostPath: `/srv/data/${index}`, mode: 'RW' }],
+    volumes: [{ containerPath: '/data', hostPath: `/srv/data/${index}`, mode: 'RO' }],
     portMappings: [
       { containerPort: 8080, hostPort: 0, protocol: 'tcp', name: 'http', labels: { VIP_0: `/s${index}:80` } },
     ],
