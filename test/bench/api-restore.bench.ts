@@ -3,14 +3,15 @@
 import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
 import { readDesiredData } from '../../src/operations/restore/subtree/desired-data.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/desired-subtree.ts'
-import { benchTree, restoreAll } from './bench-tree.ts'
+import { backUp, wantedOf } from '../unit/operations/restore/subtree/backed-up-tree.ts'
+import { benchTree, restoreAll, top } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
 import { assertDone, timeSeconds } from './proof.ts'
 import { figure, target } from './report.ts'
 import { startServer } from './zookeeper-server.ts'
 
 const bench = 'api-restore'
-const znodes = Number(process.argv[2] ?? 200_000)
+const znodes = Number(process.argv[2] ?? 50_000)
 const wantedRate = 15_000
 
 const server = await startServer()
@@ -20,7 +21,7 @@ try {
     timeoutMs: 30_000,
   })
   const emptyCount = await server.countZnodes()
-  const warmUp = moved(benchTree(20_000))
+  const warmUp = moved(benchTree(10_000))
   await restoreAll(pipe, warmUp) // compiled on both sides from here on
   const timed = (subtree: DesiredSubtree, created: number) =>
     timeSeconds(
@@ -34,8 +35,19 @@ try {
   const { user, system } = process.cpuUsage(before)
   figure(bench, 'processor time of the client', (user + system) / 1000, 'ms')
   figure(bench, `${wanted.znodes.size} znodes into nothing`, rate, 'znodes/s')
-  figure(bench, 'compared, nothing to do', wanted.znodes.size / (await timed(wanted, 0)), 'znodes/s')
-  const gap = 100_000
+  const backedUp = wantedOf(await backUp(pipe, top), top)
+  const compare = async (name: string, subtree: DesiredSubtree, hasMultiRead: boolean) => {
+    pipe.hasMultiRead = async () => hasMultiRead
+    const compareRate = subtree.znodes.size / (await timed(subtree, 0))
+    figure(bench, `compared, ${name}`, compareRate, 'znodes/s')
+    return compareRate
+  }
+  const plainRate = await compare('two requests each', wanted, false)
+  await compare('created again', wanted, true)
+  await compare('unchanged, without multiRead', backedUp, false)
+  const unchangedRate = await compare('unchanged', backedUp, true)
+  target(bench, 'comparing an unchanged tree, beside two requests for each znode', unchangedRate / plainRate, 3)
+  const gap = 20_000
   const counting = new DesiredSubtreeBuilder('/counted', '/counted')
   const acl = [{ perms: 31, scheme: 'world', id: 'anyone' }]
   counting.add({ path: '/counted', data: null, acl, lifetime: 'persistent', createdCount: gap })

@@ -16,8 +16,17 @@ interface ScriptAnswer {
 const scripts: Readonly<Record<string, (node: FakeNode, args: readonly string[]) => ScriptAnswer>> = {
   detectStrictModeScript: () => ({ exit: 1 }),
   '# Prints the lock without changing anything.': () => ({ stdout: 'token=0\n' }),
+  'command -v gzip && command -v nice': () => ({ exit: 1 }),
+  'echo complete=yes': () => ({ stdout: 'complete=yes\n' }),
+  'it has no $unit': ({ freeKib }) => ({ stdout: `${freeKib}\n` }),
+  'measure "$kind"': () => ({ stdout: 'disk\t1000000000\t100000000\t/\nend\n' }),
+  'timeoutGroup -k 5': () => ({}),
+  '-o short-iso': () => ({}),
+  'uptime; free -m': () => ({}),
   'say empty_log': () => ({ stdout: `now=${Math.floor(Date.now() / 1000)}\nuptime=86400.00\n` }),
 }
+
+const unnamedScriptsOfFake = /^date \+%s$|curl -fsSL /
 
 export const ports: Readonly<Record<number, 'http' | 'zookeeper' | 'closed'>> = {
   443: 'closed',
@@ -59,8 +68,7 @@ const toResponse = (value: unknown): ServiceResponse => ({
 })
 
 /** Its functions throw on a script or request that nobody has taught them. */
-export function simulateCluster(agents: number) {
-  const sizes = sizesOf(agents)
+export function simulateCluster(agents: number, sizes = sizesOf(agents)) {
   const fake = fakeContext({ agents })
   const apps = Array.from({ length: sizes.apps }, (_, index) => appStatus(index))
   const pods = Array.from({ length: sizes.pods }, (_, index) => podStatus(index))
@@ -95,18 +103,20 @@ export function simulateCluster(agents: number) {
     if (key === '5051 /overlay-agent/overlay') return toResponse(overlays.get(node.name))
     const response = await node.host.http({ port, path, method, body, timeoutMs: 1000 }).catch(() => undefined)
     if (!response || response.status === 404) throw unknown
-    responses.set(`${node.name} ${key}`, response)
+    if (node.role === 'master') responses.set(`${node.name} ${key}`, response)
     return response
   }
 
-  return { fake, answerRequest, answerScript }
+  const setDocument = (key: string, value: unknown) => void documents.set(key, toResponse(value))
+  return { fake, apps, setDocument, answerRequest, answerScript }
 }
 
 async function answerScript(node: FakeNode, { name, script, variables, args }: ReceivedScript): Promise<ScriptAnswer> {
   const [, answer] = Object.entries(scripts).find(([key]) => (name ? key === name : script.includes(key))) ?? []
   if (answer) return answer(node, args)
-  if (name === undefined) throw new Error(`the script that ends with ${JSON.stringify(script.slice(-300))}`)
-  return node.host.run(script, { purpose: name, runAs: 'root', timeoutMs: 1000, variables, args }).catch(() => {
-    throw new Error(`the script ${name}`)
+  if (name === undefined && !unnamedScriptsOfFake.test(script))
+    throw new Error(`the script that ends with ${JSON.stringify(script.slice(-300))}`)
+  return node.host.run(script, { purpose: 'a bench', runAs: 'root', timeoutMs: 1000, variables, args }).catch(() => {
+    throw new Error(`the script ${name ?? script}`)
   })
 }

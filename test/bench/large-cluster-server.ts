@@ -1,11 +1,12 @@
 // One SSH server for all hosts of the `large-cluster` bench. Writes their cluster file into the folder, and lists in
 // `unknown` there what they were asked and could not answer.
-// Usage: large-cluster-server.ts FOLDER AGENTS ZOOKEEPER_PORT LIST_DELAY_MS
+// Usage: large-cluster-server.ts FOLDER SETTINGS_AS_JSON
 import { once } from 'node:events'
-import { appendFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import ssh2, { type Connection, type ServerChannel } from 'ssh2'
 import { stringify } from 'yaml'
@@ -14,11 +15,16 @@ import { makeKey } from '../unit/clients/ssh/keys.ts'
 import type { FakeNode } from '../utils/fake-node.ts'
 import { hasKeyAlready } from '../utils/signing.ts'
 import { dialPort } from './dial-port.ts'
+import type { HostSettings } from './large-cluster.ts'
 import { ports, simulateCluster } from './large-cluster-answers.ts'
+import { addState, copyServerState } from './large-cluster-state.ts'
 import { parseScriptBody } from './received-script.ts'
 
-const [folder = '.', agents, zookeeperPort, listDelayMs] = process.argv.slice(2)
-const { fake, answerRequest, answerScript } = simulateCluster(Number(agents))
+const [folder = '.', settings = ''] = process.argv.slice(2)
+const { agents, zookeeperPort, listDelayMs = 0, zookeeperFolder }: HostSettings = JSON.parse(settings)
+const simulated = simulateCluster(agents, zookeeperFolder ? { agents, apps: agents * 1.5, pods: 0 } : undefined)
+const { fake, answerRequest, answerScript } = simulated
+if (zookeeperFolder) await addState(simulated, zookeeperPort, zookeeperFolder)
 const nodes = new Map(
   [...fake.masters, ...fake.agents.map(({ name }) => name)].map(name => [fake.node(name).address, fake.node(name)]),
 )
@@ -47,7 +53,8 @@ async function serveZookeeper(channel: Duplex, node: FakeNode): Promise<void> {
   channel.pause()
   const isWord = /^[a-z]{4}/.test(String(first))
   if (isWord && !/^(srvr|mntr)/.test(String(first))) throw new Error(`ZooKeeper's word ${String(first).trim()}`)
-  const server = await (isWord ? node.host.connect(2181, { timeoutMs: 1000 }) : dialPort(Number(zookeeperPort)))
+  if (isWord && zookeeperFolder) await copyServerState(node, zookeeperPort)
+  const server = await (isWord ? node.host.connect(2181, { timeoutMs: 1000 }) : dialPort(zookeeperPort))
   server.on('error', () => channel.end())
   server.write(first)
   channel.pipe(server).pipe(channel)
@@ -64,7 +71,7 @@ async function servePort(channel: Duplex, node: FakeNode, port: number): Promise
   })
   const [method = '', path = ''] = request.split(' ')
   const { status, headers, body } = await answerRequest(node, port, method, path, request.split('\r\n\r\n')[1])
-  if (path === '/slaves') await pause(Number(listDelayMs))
+  if (path === '/slaves') await pause(listDelayMs)
   const lines = Object.entries({ ...headers, 'content-length': body.length }).map(
     ([name, value]) => `${name}: ${value}\r\n`,
   )
@@ -81,7 +88,10 @@ async function serveScript(channel: ServerChannel, node: FakeNode, command: stri
     const end = (header?.length ?? 0) + Number(length)
     return header && bytes.length >= end ? bytes.toString('utf8', header.length, end) : undefined
   })
-  const { exit = 0, stdout = '' } = await answerScript(node, parseScriptBody(body))
+  const received = parseScriptBody(body)
+  const stream = node.streams.find(({ word }) => received.script.includes(word))
+  if (stream) await pipeline(stream.next(), channel, { end: false })
+  const { exit = 0, stdout = '' } = stream ? {} : await answerScript(node, received)
   channel.write(`${stdout}\n${token} exit ${exit}\n`)
   channel.exit(0)
   channel.end()
@@ -120,6 +130,7 @@ const write = (name: string, text: string): string => {
   return join(folder, name)
 }
 write('unknown', '')
+mkdirSync(join(folder, 'backups'))
 hasKeyAlready(join(folder, 'state'))
 const config = write('ssh_config', `Host *\n  Port ${port}\n`)
 const knownHosts = write('known_hosts', `[127.*]:${port} ${hostKey.public}\n`)
@@ -130,8 +141,9 @@ write(
     cluster,
     masters: masters.map(({ name, address }) => ({ name, address })),
     ssh: { user: 'root', identities: [own.file], knownHosts: [knownHosts], config },
-    store: { directory: folder },
+    store: { directory: join(folder, 'backups') },
     encryption: 'none',
+    retention: { keep: { last: 3 } },
   }),
 )
 process.stdout.write('ready\n')

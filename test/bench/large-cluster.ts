@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { repository } from '../lab/paths.ts'
 import { built } from './bench-desk.ts'
 import { type Cost, cost, missing } from './measure.ts'
-import { type Proof, prints } from './proof.ts'
+import { type Proof, type Prove, prints } from './proof.ts'
 import { startServer } from './zookeeper-server.ts'
 
 export const tasksOfApp = 4
@@ -47,36 +47,61 @@ const commands: Readonly<Record<string, (stdout: string, sizes: Sizes) => Proof>
     prints(new RegExp(`^${apps + pods} definitions checked: 0 errors`, 'm'))(stdout),
 }
 
-/**
- * Returns the cost of each command.
- * @param listDelayMs how much longer Mesos takes for its list of agents
- */
-export async function measureLargeCluster(agents: number, listDelayMs = 0): Promise<ReadonlyMap<string, Cost>> {
-  const zookeeper = await startServer()
+export interface HostSettings {
+  readonly agents: number
+  readonly zookeeperPort: number
+  /** How much longer Mesos takes for its list of agents. */
+  readonly listDelayMs?: number
+  /** The files of that server. With them, the cluster has all that a backup and a rollout need. */
+  readonly zookeeperFolder?: string
+}
+
+export interface ControlHost {
+  readonly folder: string
+  /** Times a command of the installed program. @throws Error if the hosts could not answer all that it asked */
+  time(words: readonly string[], prove: Prove): ReturnType<typeof cost>
+}
+
+export async function withSimulatedHosts<T>(
+  settings: HostSettings,
+  work: (host: ControlHost) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-large-'))
   const program = join(import.meta.dirname, 'large-cluster-server.ts')
-  const hosts = spawn(process.execPath, [program, folder, ...[agents, zookeeper.port, listDelayMs].map(String)], {
+  const hosts = spawn(process.execPath, [program, folder, JSON.stringify(settings)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
+  const started = Promise.race([once(hosts.stdout, 'data'), once(hosts, 'exit')])
   const assertAllWasKnown = () => {
     const unknown = [...new Set(readFileSync(join(folder, 'unknown'), 'utf8').split('\n'))].join('\n')
     if (unknown) throw new Error(`Teach the simulated hosts this, in large-cluster-answers.ts:\n${unknown}`)
   }
   try {
-    await Promise.race([once(hosts.stdout, 'data'), once(hosts, 'exit')])
-    if (hosts.exitCode !== null) throw new Error('The simulated hosts did not start.')
-    const env = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, 'state') }
     const dcosctl = built(repository, join(folder, 'installed'))
-    const costs = new Map<string, Cost>()
-    for (const [command, prove] of Object.entries(commands)) {
-      const argv = [dcosctl, ...command.split(' '), '--config', join(folder, 'dcosctl.yaml')]
-      const measured = cost(argv, { env, prove: stdout => prove(stdout, sizesOf(agents)) })
-      costs.set(command, await measured.finally(assertAllWasKnown))
+    await started
+    if (hosts.exitCode !== null) throw new Error('The simulated hosts did not start.')
+    const env = {
+      PATH: process.env.PATH,
+      HOME: folder,
+      DCOSCTL_CONFIG: join(folder, 'dcosctl.yaml'),
+      XDG_STATE_HOME: join(folder, 'state'),
     }
-    return costs
+    const time: ControlHost['time'] = (words, prove) =>
+      cost([dcosctl, ...words], { env, prove }).finally(assertAllWasKnown)
+    return await work({ folder, time })
   } finally {
     hosts.kill('SIGKILL')
-    await zookeeper.stop()
     rmSync(folder, { recursive: true, force: true })
   }
+}
+
+/** Returns the cost of each command. */
+export async function measureLargeCluster(agents: number, listDelayMs = 0): Promise<ReadonlyMap<string, Cost>> {
+  const zookeeper = await startServer()
+  return withSimulatedHosts({ agents, zookeeperPort: zookeeper.port, listDelayMs }, async ({ time }) => {
+    const costs = new Map<string, Cost>()
+    for (const [command, prove] of Object.entries(commands))
+      costs.set(command, await time(command.split(' '), stdout => prove(stdout, sizesOf(agents))))
+    return costs
+  }).finally(zookeeper.stop)
 }

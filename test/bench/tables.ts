@@ -1,4 +1,5 @@
 // Makes the tables of the project's README and of this folder's README from a result.
+import { commandRows } from './command-list.ts'
 import type { Target } from './report.ts'
 import type { Result } from './saved-result.ts'
 
@@ -101,9 +102,12 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
     {
       columns: { measured: '*' },
       rows: {
-        'restoring into an empty tree': '200001 znodes into nothing',
+        'restoring into an empty tree': '50001 znodes into nothing',
         'CPU time for that': 'processor time of the client',
-        'comparing with a tree that needs no change': 'compared, nothing to do',
+        'comparing with a tree that is unchanged since its backup': 'compared, unchanged',
+        'the same without multiRead, as before 3.6': 'compared, unchanged, without multiRead',
+        'comparing with a tree that a restore has created again': 'compared, created again',
+        'the same without multiRead, which is two requests for each znode': 'compared, two requests each',
         'raising a sequence counter': 'sequence numbers counted up',
       },
     },
@@ -179,6 +183,17 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
         '`check --all --json`': 'check --all --json',
         '`apps lint --live`': 'apps lint --live',
       },
+    },
+  ],
+  commands: [
+    {
+      columns: {
+        'CPU time, small': '*: CPU, small',
+        'CPU time, large': '*: CPU, large',
+        'memory, small': '*: memory, small',
+        'memory, large': '*: memory, large',
+      },
+      rows: Object.fromEntries(commandRows.map(row => [`\`${row}\``, row])),
     },
   ],
   'large-tree': [largeTree],

@@ -7,21 +7,25 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { freePort } from '../utils/free-ports.ts'
+import { type DataSet, writeDataSet } from './data-set.ts'
 
 const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api'].map(name => `/usr/share/java/${name}.jar`)
 
 export interface BenchServer {
   readonly port: number
+  readonly folder: string
   countZnodes(): Promise<number>
   stop(): Promise<void>
 }
 
-export async function startServer(): Promise<BenchServer> {
+export async function startServer(dataSet?: DataSet): Promise<BenchServer> {
   const folder = await mkdtemp(join(tmpdir(), 'dcosctl-bench-'))
+  if (dataSet) writeDataSet(folder, dataSet)
   const port = await freePort()
   const config = join(folder, 'zoo.cfg')
   const lines = [
-    `dataDir=${folder}`,
+    `dataDir=${folder}/snapshot`,
+    `dataLogDir=${folder}/transactions`,
     `clientPort=${port}`,
     'clientPortAddress=127.0.0.1',
     ...['tickTime=2000', 'admin.enableServer=false', '4lw.commands.whitelist=*', 'maxClientCnxns=0'],
@@ -35,13 +39,14 @@ export async function startServer(): Promise<BenchServer> {
     ],
     { stdio: 'ignore' },
   )
-  const until = performance.now() + 30_000
+  const until = performance.now() + 120_000
   while (!(await askSrvr(port)).includes('Mode:')) {
-    if (performance.now() > until || server.exitCode !== null) throw new Error('ZooKeeper did not start within 30 s')
+    if (performance.now() > until || server.exitCode !== null) throw new Error('ZooKeeper did not start within 2 min')
     await pause(50)
   }
   return {
     port,
+    folder,
     countZnodes: async () => Number(/^Node count: (\d+)/m.exec(await askSrvr(port))?.[1]),
     async stop() {
       await gone(server)
@@ -58,7 +63,7 @@ async function gone(server: ChildProcess): Promise<void> {
 }
 
 /** A server that says it serves nobody yet may leave the line open: it is asked anew. */
-const askSrvr = (port: number): Promise<string> =>
+export const askSrvr = (port: number): Promise<string> =>
   new Promise(resolve => {
     let text = ''
     const socket = connect(port, '127.0.0.1', () => socket.write('srvr'))
