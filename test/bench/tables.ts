@@ -80,8 +80,26 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
       },
     },
   ],
+  rollout: [
+    {
+      columns: {
+        upgrade: '*: upgrade',
+        'patch and reboot': '*: patch',
+        'services that the patching hurts': '*: patch, hurt',
+      },
+      rows: {
+        'the default': 'default',
+        '`atMost: auto`': 'auto',
+        '`atMost: 30`': '30 at a time',
+        'a script with batches of 30': 'batches of 30',
+      },
+    },
+  ],
   upgrade: [
-    { columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' }, rows: { time: 'wall', 'CPU time': 'CPU here' } },
+    {
+      columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' },
+      rows: { time: 'wall', 'CPU time': 'CPU here' },
+    },
   ],
   maintain: [
     { columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' }, rows: { time: 'wall', 'CPU time': 'CPU here' } },
@@ -215,12 +233,16 @@ export function renderHeadlines(result: Result): string {
   const times = (bench: string, ours: string, theirs: string): string =>
     `${(findFigure(result, bench, ours).value / findFigure(result, bench, theirs).value).toFixed(1)}×`
   const copy = (theirs: string) => times('backup', 'dcosctl, read back: wall', `ssh tar | ${theirs}: wall`)
+  const hours = (name: string) => findFigure(result, 'rollout', name).text
+  const wide = (work: string) => times('rollout', `30 at a time: ${work}`, `batches of 30: ${work}`)
   const rollout = (bench: string) => times(bench, 'dcosctl: wall', 'ansible: wall')
   return [
+    `- **Rollouts on 300 agents, simulated:** an upgrade takes ${hours('auto: upgrade')} with \`atMost: auto\`, and ${hours('default: upgrade')} by default. Patching takes ${hours('auto: patch')} and ${hours('default: patch')}.`,
+    `- **The same with 30 at a time, simulated:** ${wide('upgrade')} a script's batches for an upgrade, and ${wide('patch')} for patching. There the batches take more from ${findFigure(result, 'rollout', 'batches of 30: patch, hurt').text} services than they can spare, and dcosctl from ${findFigure(result, 'rollout', '30 at a time: patch, hurt').text}.`,
+    `- **Rollouts on a small lab:** ${rollout('upgrade')} Ansible for a simulated DC/OS, ${times('ensemble-upgrade', 'dcosctl: in all', 'Ansible: in all')} for ZooKeeper, and ${rollout('maintain')} for reboots. dcosctl also checks that each node would start again.`,
     `- **Copying ${findFigure(result, 'backup', 'data set').text} to S3:** ${copy('zstd -3 | rclone')} tar with rclone, and ${copy('restic')} restic. Only dcosctl decodes ZooKeeper's files, and reads its copy back.`,
     `- **A small backup:** ${times('ensemble', 'dcosctl: backup', 'tar: backup')} tar, and ${times('slow-link', 'backup: time', 'tar: backup: time')} tar over a slow line. dcosctl also checks the servers, takes a lock, and signs the backup.`,
     `- **A restore, until all servers serve:** ${times('ensemble', 'dcosctl: restore', 'tar: restore')} tar. dcosctl first verifies the backup, and keeps the old data for a rollback.`,
-    `- **Rollouts:** ${rollout('upgrade')} Ansible for a simulated DC/OS, ${times('ensemble-upgrade', 'dcosctl: in all', 'Ansible: in all')} for ZooKeeper, and ${rollout('maintain')} for reboots. dcosctl also checks that each node would start again.`,
   ].join('\n')
 }
 
