@@ -28,7 +28,7 @@ export class Marathon {
     const deployments = () =>
       world.apps.flatMap(({ name, isDeployed }) => (isDeployed ? { id: 'd', affectedApps: [name] } : []))
     Object.defineProperties(marathon, {
-      apps: { get: () => world.apps.map(describe) },
+      apps: { get: () => world.apps.map(app => describe(app, world.scenario.auto?.isNearlyFull ? 1 : 0.01)) },
       deployments: { get: deployments },
     })
     for (const master of this.#cluster.masters) {
@@ -82,7 +82,7 @@ export class Marathon {
 }
 
 /** A task whose health check has no result yet is neither healthy nor unhealthy. */
-function describe({ name, wanted, tasks, traits, servingCount }: Service) {
+function describe({ name, wanted, tasks, traits, servingCount }: Service, cpus: number) {
   const { check, holds, minimumHealthCapacity = 1 } = traits
   const failure = tasks
     .filter(({ state }) => state === 'TASK_FAILED' || state === 'TASK_LOST')
@@ -91,7 +91,7 @@ function describe({ name, wanted, tasks, traits, servingCount }: Service) {
   return {
     id: name,
     instances: wanted,
-    cpus: 1,
+    cpus,
     tasksRunning: tasks.filter(({ state }) => state === 'TASK_RUNNING').length,
     tasksHealthy: check ? servingCount : 0,
     tasksUnhealthy: 0,
