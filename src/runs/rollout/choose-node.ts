@@ -99,8 +99,9 @@ async function chooseAgentInOrder(
       wait: `waiting for ${formatShortList(longAbsentAgents)}: Mesos is about to give up on ${longAbsentAgents.length === 1 ? 'it' : 'them'}`,
     }
   const otherDownNodes = [...new Set([...down, ...busy])].filter(downNode => downNode !== nextNode)
-  const downLimitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherDownNodes])} ${underWay.length + otherDownNodes.length === 1 ? 'is' : 'are'}`
-  const wait = underWay.length + otherDownNodes.length >= atMost ? downLimitText : obstacle
+  const nodesOut = [...underWay, ...otherDownNodes]
+  const nodesOutText = `${formatShortList(nodesOut)} ${nodesOut.length === 1 ? 'is' : 'are'}`
+  const wait = nodesOut.length >= atMost ? `at most ${atMost} may be down, and ${nodesOutText}` : obstacle
   if (wait !== undefined) {
     const busyStepTexts = [
       ...runningSteps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
@@ -111,7 +112,7 @@ async function chooseAgentInOrder(
   const choiceReason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
-    reason: `${choiceReason}; ${otherDownNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherDownNodes)} ${otherDownNodes.length === 1 ? 'is' : 'are'} down`}`,
+    reason: `${choiceReason}; ${nodesOut.length === 0 ? 'no other agent is' : nodesOutText} down`,
   }
 }
 

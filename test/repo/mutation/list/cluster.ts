@@ -238,7 +238,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'agents/limit',
     rule: 'No more agents go down at once than you allow.',
     file: 'src/runs/rollout/choose-node.ts',
-    find: 'underWay.length + otherDownNodes.length >= atMost',
+    find: 'nodesOut.length >= atMost',
     replace: 'otherDownNodes.length >= atMost',
     tests: ['test/unit/runs/rollout/choose-node.test.ts'],
   },

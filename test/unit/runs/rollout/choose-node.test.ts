@@ -127,8 +127,9 @@ describe('agents', () => {
     expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3', 'a4'], underWay: ['a1'] })).toEqual({
       wait: 'at most 1 may be down, and a1 is',
     })
-    expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3', 'a4'], underWay: ['a1'] }, 2)).toMatchObject({
+    expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3', 'a4'], underWay: ['a1'] }, 2)).toEqual({
       start: 'a2',
+      reason: 'next in the list; a1 is down',
     })
   })
 
