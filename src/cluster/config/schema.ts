@@ -85,6 +85,8 @@ function isTimeZone(zoneName: string): boolean {
   }
 }
 
+const widthRule = 'must be a whole number from 1 on, or auto'
+
 const timeoutsSchema = (timeLimit: string, every: string, steady: string) =>
   z
     .strictObject({ within: durationSchema(timeLimit), every: durationSchema(every), steady: durationSchema(steady) })
@@ -269,7 +271,7 @@ export const clusterFileSchema = z.strictObject({
       scriptUrl: z.url().optional(),
       agents: z
         .strictObject({
-          atMost: z.union([z.int().min(1), z.literal('auto')], 'must be a whole number from 1 on, or auto').default(1),
+          atMost: z.union([z.int().min(1, widthRule), z.literal('auto')], widthRule).default(1),
           canaries: z.int().min(0).default(1),
           soak: durationSchema('5m'),
           failures: z.int().min(0).default(0),
