@@ -16,6 +16,7 @@ import type { EnginePorts } from '../engine/ports.ts'
 import { findLatestUnfinishedRun, getRunsFolder, readRun } from '../engine/runs.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
+import { assertEditsAreSafeToResume } from '../operations/members/edited-settings.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { executeRunAndReleaseLock, type RunDisplayFlags } from './drive.ts'
@@ -87,6 +88,7 @@ async function continueRun(
   if (continuation.kind !== 'abandon' && !hasEnded) {
     pinContainers(ctx, plan)
     await refuseIfSettingsChanged(ctx, plan)
+    await assertEditsAreSafeToResume(ctx, plan, stateBefore.steps)
   }
 
   const interrupts = listenForInterrupts()

@@ -11,6 +11,7 @@ import { fetchNodeRecord, findRecordOfStart, readNodeRecords } from '../../clust
 import type { ZookeeperSetup } from '../../cluster/ensemble/installation.ts'
 import { compareNodeFacts, describeFactChange, type FactChange, hidden } from '../../cluster/host/fact-changes.ts'
 import { getZooCfgKey } from '../../cluster/host/node-facts.ts'
+import type { RunState } from '../../engine/state.ts'
 import {
   isZooFlagOn,
   parseZooCfgServers,
@@ -18,9 +19,11 @@ import {
   type ZooSettings,
 } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../plan/actions/member.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { hasGroups, type ServerList } from '../../plan/server-lines.ts'
-import type { NodeName } from '../../plan/types.ts'
+import { flattenPart, listTopLevelParts, type NodeName } from '../../plan/types.ts'
 import { applyChanges, assertPeersCanFollow, reverseChange } from './configure/compatibility.ts'
 import { findRunningList } from './membership/reconfig.ts'
 import { assertSafeInOneRound } from './membership/safe-order.ts'
@@ -166,6 +169,29 @@ export async function assertEditsAreSafe(
   if (memberSettings.some(({ changes }) => changes.some(turnsReconfigOn))) assertSameAddresses(memberStates)
   const hasEdits = memberStates.some(({ edits }) => edits.length > 0)
   assertPeersCanFollow(memberSettings, ...(hasEdits ? ['undo the edit of zoo.cfg now, before a server restarts'] : []))
+}
+
+/**
+ * Judges the restarts that a paused run has yet to do, since zoo.cfg may have been edited meanwhile.
+ * The gates of a change of members check its lists themselves. Call it after the logins.
+ * @throws DcosctlError REFUSED
+ */
+export async function assertEditsAreSafeToResume(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  stepStates: RunState['steps'],
+): Promise<void> {
+  if (getRunbookTraits(plan).changesMembers) return
+  const parts = listTopLevelParts(plan).flatMap(flattenPart)
+  // The step that stops a member follows directly on this gate.
+  const restarts = parts.flatMap((part, index): MemberChanges | [] => {
+    const next = parts[index + 1]
+    if (part.kind !== 'gate' || part.check.ask !== 'member-can-stop' || next?.kind !== 'step') return []
+    if (stepStates.get(next.id)?.is === 'finished') return []
+    return { node: part.check.node, changes: next.action.do === 'configure-member' ? next.action.changes : [] }
+  })
+  const nodes = restarts.map(({ node }) => node)
+  if (nodes.length > 0) await assertEditsAreSafe(ctx, nodes, restarts)
 }
 
 /** The first leader with reconfigEnabled gives its own list to all, also a line in which it calls itself 0.0.0.0. */

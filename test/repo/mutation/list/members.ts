@@ -384,6 +384,14 @@ export const memberMutations: readonly Mutation[] = [
     tests: ['test/unit/operations/members/edited-settings.test.ts'],
   },
   {
+    name: 'rollout/edit-in-pause',
+    rule: 'An edit of zoo.cfg during a pause is judged before the run goes on.',
+    file: 'src/runs/resume.ts',
+    find: 'await assertEditsAreSafeToResume(ctx, plan, stateBefore.steps)',
+    replace: '',
+    tests: ['test/unit/operations/members/edited-settings.test.ts'],
+  },
+  {
     name: 'rollout/empty-after-failure',
     rule: 'The only server is stopped if a failed command leaves it empty.',
     file: 'src/operations/members/steps.ts',

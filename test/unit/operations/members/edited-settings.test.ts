@@ -1,9 +1,15 @@
 // What a restart makes of a zoo.cfg that somebody else has edited.
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { recordNodeFacts } from '../../../../src/cluster/discovery/node-records.ts'
 import { compareNodeFacts } from '../../../../src/cluster/host/fact-changes.ts'
+import { getJournalPath } from '../../../../src/engine/journal-file.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { planConfigure } from '../../../../src/operations/members/configure/plan.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { resumeRun } from '../../../../src/runs/resume.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -14,6 +20,8 @@ vi.mock('../../../../src/base/poll.ts', async importOriginal => ({
   ...(await importOriginal<object>()),
   pollUntil: (_seconds: number, pollOnce: () => Promise<unknown>) => pollOnce(),
 }))
+
+vi.mock('../../../../src/runs/relock.ts', () => ({ relock: () => Promise.reject(new Error('goes on')) }))
 
 const names = ['zk1', 'zk2', 'zk3']
 
@@ -77,7 +85,24 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
     Object.assign(fake.member(id), { process: undefined, answer: undefined })
     fake.member(id).files['/etc/zoo.cfg'] += `\n${lines.replaceAll(' ', '\n')}`
   }
-  return { edit, start, stop, backUp, plan, configure, members }
+  /** As far as the lock, which is not there. */
+  const resume = async (plan: DcosPlan, restartedNodes: readonly string[] = []) => {
+    const [run, folder, at] = [
+      '2026-11-27T014500Z-046a',
+      join(scratch(), 'dcosctl/solr/runs/1'),
+      new Date().toISOString(),
+    ]
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    writeFileSync(getJournalPath(folder), '', { mode: 0o600 })
+    const by = { user: 'ann', host: 'h', pid: 1, token: 1 }
+    const state = createInitialRunState({ event: 'run-started', run, plan, by })
+    const steps = new Map(state.steps)
+    for (const id of steps.keys())
+      if (restartedNodes.some(node => id.includes(node)))
+        steps.set(id, { is: 'finished', attempt: 1, found: 'performed', evidence: '' } as never)
+    return resumeRun(await open(), { run, folder, state: { ...state, steps }, startedAt: at, lastAt: at }, [], {})
+  }
+  return { edit, start, stop, backUp, plan, configure, resume, members }
 }
 
 test('the plan shows a harmless edit', async () => {
@@ -97,6 +122,22 @@ test.each([
   await expect(plan()).rejects.toThrow(words)
   await backUp()
   await expect(plan(['zk2'])).rejects.toThrow(words)
+})
+
+test('a harmful edit during a pause stops the resume, until it is undone or no restart is left', async () => {
+  const { edit, plan, resume } = await ensemble()
+  const restart = await plan()
+  edit('group.1=1:2:3 weight.1=5')
+  await expect(resume(restart, ['zk1'])).rejects.toThrow('two quorums')
+  await expect(resume(restart, names)).rejects.toThrow('goes on')
+  edit('maxClientCnxns=200')
+  await expect(resume(restart, ['zk1'])).rejects.toThrow('goes on')
+})
+
+test('a run that undoes a harmful edit can be resumed', async () => {
+  const { edit, configure, resume } = await ensemble()
+  edit('sslQuorum=true')
+  await expect(resume(await configure('sslQuorum=false'))).rejects.toThrow('goes on')
 })
 
 test('an edit that can not be read is not taken for none, unless that server is down', async () => {
