@@ -97,7 +97,7 @@ const layouts: Readonly<Record<string, readonly Layout[]>> = {
   ],
   upgrade: [
     {
-      columns: { dcosctl: 'dcosctl: *', Ansible: 'ansible: *' },
+      columns: { dcosctl: 'dcosctl: *', 'dcosctl with `auto`': 'auto: *', Ansible: 'ansible: *' },
       rows: { time: 'wall', 'CPU time': 'CPU here' },
     },
   ],

@@ -16,22 +16,28 @@ else
     const { bootstrapUrl, version } = desk.lab.description
     const scriptUrl = `${bootstrapUrl}${upgradeScriptPath(version, newestVersion)}`
     const ansible = await withAnsible(desk, scriptUrl)
-    await desk.lab.reset()
-    await desk.healthy()
-    desk.configure({
-      upgrade: { scriptUrl, agents: { atMost: 10, canaries: 0, soak: '0s' } },
-      patience: { cluster: everySecond, master: everySecond, agent: everySecond },
-    })
-    const dcosctl = await desk.time([desk.dcosctl, 'upgrade', '--confirm', 'lab'], async () => ({
-      ...(await proveUpgraded(desk.lab)),
-      backups: [desk.countBackups(), 2],
-    }))
-    for (const [name, { cpuSeconds, wallSeconds }] of Object.entries({ dcosctl, ansible })) {
+    const dcosctl = await withDcosctl(desk, scriptUrl, 10)
+    const auto = await withDcosctl(desk, scriptUrl, 'auto')
+    for (const [name, { cpuSeconds, wallSeconds }] of Object.entries({ dcosctl, auto, ansible })) {
       figure(bench, `${name}: CPU here`, cpuSeconds, 's')
       figure(bench, `${name}: wall`, wallSeconds, 's')
     }
     atMost(bench, "share of Ansible's time", dcosctl.wallSeconds / ansible.wallSeconds, 1)
   })
+
+async function withDcosctl(desk: BenchDesk, scriptUrl: string, width: number | 'auto'): Promise<Cost> {
+  await desk.lab.reset()
+  await desk.healthy()
+  desk.configure({
+    upgrade: { scriptUrl, agents: { atMost: width, canaries: 0, soak: '0s' } },
+    patience: { cluster: everySecond, master: everySecond, agent: everySecond },
+  })
+  const backupsBefore = desk.countBackups()
+  return desk.time([desk.dcosctl, 'upgrade', '--confirm', 'lab'], async () => ({
+    ...(await proveUpgraded(desk.lab)),
+    backups: [desk.countBackups() - backupsBefore, 2],
+  }))
+}
 
 /** Ansible's ssh processes in the background are not counted. */
 function withAnsible({ lab, time }: BenchDesk, script: string): Promise<Cost> {
