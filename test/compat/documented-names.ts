@@ -16,7 +16,9 @@ export const readPromisedNames = (): Names => parse(readFileSync(promisedNamesPa
 
 /** The first column of a page that is generated from the code. */
 const listIdsOnPage = (name: string): readonly string[] => [
-  ...new Set(readFileSync(join(root, `runbooks/manual/reference/${name}.md`), 'utf8').match(/(?<=^\| `)[^`]+/gm)),
+  ...new Set(
+    readFileSync(join(root, `runbooks/manual/reference/${name}.md`), 'utf8').match(/(?<=^\| (`[^`]+`, )*`)[^`]+/gm),
+  ),
 ]
 
 export async function listDocumentedNames(): Promise<Names> {

@@ -8,14 +8,17 @@ import { acceptableRisks, isBackupTrustRisk } from '../../../../src/operations/r
 import { listFiles, page } from '../pages.ts'
 import { code, formatPage, formatTable } from './markdown.ts'
 
-const meaningsForApplications = knownApplications.flatMap(({ id, name, mustBeStopped }) =>
+const meaningsForApplications = knownApplications.flatMap(({ id, mustBeStopped }) =>
   mustBeStopped
     ? [
         [
           getIsStoppedRiskName(id),
-          `You know that all servers of ${name} are stopped, although dcosctl can't see that.`,
+          "You know that all servers of this application are stopped, although dcosctl can't see that.",
         ],
-        [getRunningRiskName(id), `${name} runs during the restore and may lose data. Restart it right afterwards.`],
+        [
+          getRunningRiskName(id),
+          'This application runs during the restore and may lose data. Restart it right afterwards.',
+        ],
       ]
     : [],
 )
@@ -101,9 +104,11 @@ export function formatAcceptancesPage({ commands }: Config): string {
     'dcosctl has no flag that forces everything. When it refuses a plan because of a risk, it names the risk. Pass `--accept NAME` for each one, and one `--reason`, which is recorded in the journal. With `--confirm`, a command prints what is lost and what stops before its run begins.',
     formatTable(
       ['name', 'what you accept', 'commands'],
-      Object.entries(meanings)
-        .toSorted(([a], [b]) => (a < b ? -1 : 1))
-        .map(([risk, meaning]) => [code(risk), meaning, formatCommands(risk)]),
+      [...Map.groupBy(Object.keys(meanings).toSorted(), risk => meanings[risk] ?? '')].map(([meaning, risks]) => [
+        risks.map(code).join(', '),
+        meaning,
+        formatCommands(risks[0] ?? ''),
+      ]),
     ),
   )
 }
