@@ -13,6 +13,8 @@ import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { getServiceKey, isPinned } from '../../plan/facts/task-ledger.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { sanitizeServiceName } from '../../plan/values.ts'
 import { type LedgerView, readLedger } from './ledger.ts'
 import { noRun } from './progress.ts'
@@ -41,7 +43,7 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
       },
     }),
   ])
-  const worse: { readonly text: string; readonly name?: string }[] = []
+  const worse: { readonly text: string; readonly name?: string; readonly isNewId?: true }[] = []
   // An agent that was drained in the meantime does not count as lost.
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
   const currentAgentIdByNode = new Map(connectedAgents.map(connected => [getAgentName(ctx, connected), connected.id]))
@@ -50,7 +52,7 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
     const id = currentAgentIdByNode.get(node)
     if (id === undefined) worse.push({ text: `agent ${node} is gone`, name: nameAbsentAgent(node) })
     else if (id !== baselineId && !idsMayChange && !run.accepted?.has(nameNewId(node, id)))
-      worse.push({ text: `agent ${node} has a new id`, name: nameNewId(node, id) })
+      worse.push({ text: `agent ${node} has a new id`, name: nameNewId(node, id), isNewId: true })
   }
   if (baseline.frameworkId !== info.frameworkId)
     worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })
@@ -60,7 +62,9 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
       error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
     )
     const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
-    const unseenIds = (idsMayChange ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
+    // Another machine at a patched agent's address lacks the patch, also if its id was accepted.
+    const namesNewIds = idsMayChange || (run.plan && getRunbookTraits(run.plan).patchesHosts)
+    const unseenIds = (namesNewIds ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
       const id = currentAgentIdByNode.get(node) ?? plannedId
       return id === (run.newIds?.get(node) ?? plannedId) ? [] : { node, id }
     })
@@ -78,7 +82,10 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
     worse.map(({ text }) => text),
     '; ',
   )
-  const remedy = suggest`see the whole cluster:  dcosctl status`
+  const remedy =
+    appsVerdict.well && worse.every(({ isNewId }) => isNewId)
+      ? suggest`an old id does not return, and a new machine lacks the work of this run. Accept the new id:  ${gateOverrideCommandTemplate}`
+      : suggest`see the whole cluster:  dcosctl status`
   const verdict = { well: false, saw, wanted, remedy, differences: worse.map(({ text, name }) => name ?? text) }
   return mergeFailures([verdict, appsVerdict], wanted) ?? verdict
 }

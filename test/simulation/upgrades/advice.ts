@@ -97,6 +97,7 @@ const rules: readonly Rule[] = [
       return simulation.frameworks.giveUpLostReplicas() && type(simulation, line)
     },
   ],
+  [/^an old id does not return.*dcosctl (run resume --override.*)/, (simulation, line) => type(simulation, line)],
   [/^the plan no longer fits .*dcosctl (run abandon.*)/, (simulation, line) => type(simulation, line)],
   [/dcosctl (run resolve \S+ --as repair.*)/, (simulation, line) => type(simulation, line)],
   [
