@@ -1,11 +1,5 @@
-// A scratch server on files of real servers: it serves what was decoded; and one on other files is told by the znodes that differ.
-// @module-tag heavy
-
-import { spawnSync } from 'node:child_process'
-import { createReadStream, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createGunzip } from 'node:zlib'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runTrialRestore } from '../../../../src/backup/verify/drill.ts'
 import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
@@ -19,31 +13,18 @@ import {
   scratchLogin,
   waitUntilScratchServerServes,
 } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
-import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { withSaslLogin } from '../../../../src/clients/zookeeper/session/sasl.ts'
 import { OPEN_ACL } from '../../../../src/formats/zookeeper/acl.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
-import { saveZookeeperFiles, unpackZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
+import { saveZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
 import { unless } from '../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { heldIn, put } from '../../formats/zookeeper/printed.ts'
 import { scratch } from '../../formats/zookeeper/run-hot-copy.ts'
 import { aclVector, buffer, int, logFile, snapshotFile, string } from '../../formats/zookeeper/write-files.ts'
-
-const fixtures = join(import.meta.dirname, '../../../fixtures/zookeeper')
-
-async function opened(name: string): Promise<ReplayedZookeeperFiles> {
-  const files = await unpackZookeeperFiles(
-    createReadStream(join(fixtures, `${name}.tar.gz`)).pipe(createGunzip()),
-    scratch(),
-  )
-  const found = await rebuildAndVerifyZookeeperTree(files)
-  if (found.claim !== 'exact') throw new Error(`${name} is not exact`)
-  const { zxid, state, transactions } = found
-  return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions, treeBytes: files.bytes }
-}
+import { opened, startDrillServer } from './drill-server.ts'
 
 test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   'a server on the files of %s serves what was decoded',
@@ -128,30 +109,6 @@ test('a server that serves something else is told apart, znode by znode', unless
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
   expect(compared.differing).toBe(4)
   expect(compared.znodes).toBe(state.totals.znodes)
-})
-
-async function startDrillServer() {
-  const backup = await opened('3.4.14-quirks')
-  const place = await prepareLocalTrialRestore(backup.files, undefined)
-  const port = pickScratchPort()
-  const server = await place.start(port)
-  onTestFinished(() => server.stop())
-  await waitUntilScratchServerServes(server, backup.files.bytes)
-  const readAsStranger = async () => {
-    const endpoint = { name: 'scratch', connect: async () => connect(port, '127.0.0.1') }
-    const pipe = await openBatchClient({ endpoints: [endpoint], timeoutMs: 30_000 })
-    return pipe.call(opCodes.getData, 'get', to => to.string('/plain').boolean(false)).finally(() => pipe.close())
-  }
-  return { server, readAsStranger }
-}
-
-const noNamespaces =
-  spawnSync('unshare', ['-rn', 'ip', 'link', 'set', 'lo', 'up']).status === 0 ? undefined : 'no network namespaces'
-
-test('others on the machine cannot connect to it', unless(ensembleUnavailable ?? noNamespaces), async () => {
-  const { readAsStranger } = await startDrillServer()
-
-  await expect(readAsStranger()).rejects.toThrow('ECONNREFUSED')
 })
 
 test(
