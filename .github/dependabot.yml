@@ -8,8 +8,8 @@ updates:
     groups:
       small-updates:
         update-types: [minor, patch]
-        # dcosctl patches their internals, so each update needs its own review.
-        exclude-patterns: [listr2, node-zookeeper-client]
+        # dcosctl uses their internals, so each update needs its own review.
+        exclude-patterns: [listr2, node-zookeeper-client, ssh2]
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -30,7 +30,7 @@ export function guardOutput() {
 /** Node ignores a short write to a file, which is all that a disk reports as it fills up. */
 function writeWhole(chunk, _encoding, done) {
   try {
-    for (let written = 0; written < chunk.length; ) written += writeSync(process.stdout.fd, chunk, written)
+    for (let written = 0; written < chunk.length;) written += writeSync(process.stdout.fd, chunk, written)
   } catch (error) {
     return done(error)
   }

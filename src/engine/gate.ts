@@ -63,7 +63,7 @@ export async function watchGate(driver: RunDriver, gate: Gate, seconds: number):
   const { clock } = driver.ports
   const endMs = clock.monotonic() + seconds * 1000
   const startCountdown = () => startPollCountdown(gate.patience, clock, driver.stopSignal)
-  for (let poll: GatePoll = { gate, countdown: startCountdown() }; ; ) {
+  for (let poll: GatePoll = { gate, countdown: startCountdown() }; ;) {
     const isLastPoll = clock.monotonic() >= endMs
     const stopReason = await pollOnce(driver, poll)
     if (stopReason || (isLastPoll && poll.hasPassed)) return stopReason

@@ -10,10 +10,7 @@ import type { RunState } from './state.ts'
  * will follow it. A resume needs this to know whether to check the gates before the step again.
  */
 export type StepProbeResult =
-  | 'absent'
-  | 'in-place'
-  | 'under-way'
-  | ({ readonly unclear: string } & Pick<RunStopReason, 'canRepair' | 'stillRuns'>)
+  'absent' | 'in-place' | 'under-way' | ({ readonly unclear: string } & Pick<RunStopReason, 'canRepair' | 'stillRuns'>)
 
 export interface StepContext {
   readonly run: string
@@ -97,8 +94,7 @@ export type GateCheckerMap<C extends CheckData, W> = {
 }
 
 export type NextLaneChoice =
-  | { readonly start: NodeName; readonly reason: string }
-  | { readonly wait: string; readonly remedy?: Suggestion }
+  { readonly start: NodeName; readonly reason: string } | { readonly wait: string; readonly remedy?: Suggestion }
 
 /** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
 export interface LaneOverview {

@@ -36,7 +36,7 @@ const maxIterations = 5_000_000
 /** Returns the contents of the DER values that follow each other in `derBytes`. */
 function splitValues(derBytes: Buffer): readonly Buffer[] {
   const contentBuffers: Buffer[] = []
-  for (let offset = 0; offset < derBytes.length; ) {
+  for (let offset = 0; offset < derBytes.length;) {
     const lengthByte = derBytes.readUInt8(offset + 1)
     const lengthByteCount = lengthByte < 0x80 ? 0 : lengthByte - 0x80
     const contentStart = offset + 2 + lengthByteCount

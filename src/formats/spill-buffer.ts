@@ -31,7 +31,7 @@ export class SpillBuffer {
   }
 
   append(bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const start = this.#length % this.#blockBytes
       if (start === 0) this.#addBlock()
       const piece = bytes.subarray(done, done + this.#blockBytes - start)
@@ -68,7 +68,7 @@ export class SpillBuffer {
   }
 
   *#pieces(start: number, end: number, getBlock: (index: number) => Buffer): Generator<Buffer> {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const inBlock = at % this.#blockBytes
       const piece = getBlock((at - inBlock) / this.#blockBytes).subarray(inBlock, inBlock + end - at)
       at += piece.length

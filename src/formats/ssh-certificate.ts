@@ -31,7 +31,7 @@ export function parseSshCertificate(base64: string): SshCertificate | undefined 
     if (reader.number() !== userCertificate) return undefined
     reader.string() // The name for the server's log.
     const principals: string[] = []
-    for (const names = createSshWireReader(reader.string()); !names.atEnd(); ) principals.push(`${names.string()}`)
+    for (const names = createSshWireReader(reader.string()); !names.atEnd();) principals.push(`${names.string()}`)
     const publicKey = Buffer.concat(keyFields.map(encodeSshString)).toString('base64')
     return { base64, publicKey, principals, startMs: readTime(), endMs: readTime() }
   } catch {

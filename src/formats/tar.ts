@@ -41,7 +41,7 @@ class TarEnd {
   isEndReached = false
 
   pass(chunk: Uint8Array): void {
-    for (let offsetInChunk = 0; offsetInChunk < chunk.length && !this.isEndReached; ) {
+    for (let offsetInChunk = 0; offsetInChunk < chunk.length && !this.isEndReached;) {
       if (this.#contentBytesLeft > 0) {
         const skippedByteCount = Math.min(this.#contentBytesLeft, chunk.length - offsetInChunk)
         this.#contentBytesLeft -= skippedByteCount

@@ -81,9 +81,7 @@ export interface DuringBlock<A extends ActionData = ActionData, C extends CheckD
 }
 
 export type LanePart<A extends ActionData = ActionData, C extends CheckData = CheckData> =
-  | Step<A>
-  | Gate<C>
-  | DuringBlock<A, C>
+  Step<A> | Gate<C> | DuringBlock<A, C>
 
 /** The parts that a `rolling` runs for one node. */
 export interface Lane<A extends ActionData = ActionData, C extends CheckData = CheckData> {
@@ -124,10 +122,7 @@ export interface RollingPart<A extends ActionData = ActionData, C extends CheckD
 }
 
 export type PlanPart<A extends ActionData = ActionData, C extends CheckData = CheckData> =
-  | Step<A>
-  | Gate<C>
-  | DuringBlock<A, C>
-  | RollingPart<A, C>
+  Step<A> | Gate<C> | DuringBlock<A, C> | RollingPart<A, C>
 
 export interface Stage<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly id: string

@@ -20,7 +20,7 @@ export const getWidth = ({ atMost, widensEvery }: WidthRule, passedCount: number
 /** Returns the time for `nodeCount` more nodes, in times of one node. A last turn that is not full counts in part. */
 export function countTurns(rule: WidthRule, passedCount: number, nodeCount: number): number {
   let turns = 0
-  for (let done = 0; done < nodeCount; ) {
+  for (let done = 0; done < nodeCount;) {
     const width = getWidth(rule, passedCount + done)
     turns += Math.min(1, (nodeCount - done) / width)
     done += width

@@ -34,7 +34,7 @@ export async function* splitIntoChunks(
   let outputChunk = getBuffer()
   let filledByteCount = 0
   for await (const inputChunk of source) {
-    for (let inputChunkOffset = 0; inputChunkOffset < inputChunk.byteLength; ) {
+    for (let inputChunkOffset = 0; inputChunkOffset < inputChunk.byteLength;) {
       const inputSlice = inputChunk.subarray(inputChunkOffset, inputChunkOffset + chunkSizeBytes - filledByteCount)
       outputChunk.set(inputSlice, filledByteCount)
       filledByteCount += inputSlice.byteLength

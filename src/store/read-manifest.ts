@@ -13,8 +13,7 @@ export interface ClusterNameAndId {
 export const maxConcurrentStoreRequests = 32
 
 export type ManifestReadResult =
-  | { readonly manifest: Manifest }
-  | { readonly problem: string; readonly missing: boolean }
+  { readonly manifest: Manifest } | { readonly problem: string; readonly missing: boolean }
 
 /**
  * Reads a backup's manifest. A missing or damaged one is reported in the result.

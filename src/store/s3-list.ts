@@ -60,7 +60,7 @@ export async function* listMultipartUploads(
   bucketAndPrefix: Below,
 ): AsyncGenerator<MultipartUpload> {
   const seenPageMarkersJson = new Set<string>()
-  for (let pageMarkers = {}; ; ) {
+  for (let pageMarkers = {}; ;) {
     const pagePromise = client.send(new sdk.ListMultipartUploadsCommand({ ...bucketAndPrefix, ...pageMarkers }))
     const uploadsPage = await ignoreMissing(pagePromise, error => isS3AccessDenied(error) || isS3NotImplemented(error))
     yield* uploadsPage?.Uploads ?? []

@@ -51,7 +51,7 @@ async function* read(
   let bodyIterator = bodyOf(firstResponse)
   let position = from
   try {
-    for (let dropsWithoutProgress = 0; ; ) {
+    for (let dropsWithoutProgress = 0; ;) {
       const { chunk, dropped } = await next(bodyIterator)
       if (chunk !== undefined) {
         dropsWithoutProgress = 0

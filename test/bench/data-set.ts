@@ -158,7 +158,7 @@ class Words {
   }
 
   fill(into: Buffer, start: number, end: number): void {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const word = vocabulary[this.below(vocabulary.length)] ?? ''
       const id = this.next().toString(16)
       at += into.write(`"${word}":"${id}",`, at, end - at, 'latin1')
@@ -254,7 +254,7 @@ class FileOfBlocks {
   #flush(): void {
     const full = this.#block.subarray(0, this.#at)
     this.#sum = adler32(full, 0, full.length, this.#sum)
-    for (let at = 0; at < full.length; ) at += writeSync(this.#file, full, at)
+    for (let at = 0; at < full.length;) at += writeSync(this.#file, full, at)
     this.#written += full.length
     this.#at = 0
   }

@@ -53,15 +53,7 @@ import type { FakeCluster, FakeTask } from './fake-world.ts'
 export type HttpFault = '401' | 'html' | '307' | '503' | 'garbage' | 'slow' | 'closed'
 
 type FakeZooKeeper =
-  | 'refuses-word'
-  | 'leader'
-  | 'follower'
-  | 'standalone'
-  | 'observer'
-  | 'not-serving'
-  | 'closed'
-  | 'frozen'
-  | 'silent'
+  'refuses-word' | 'leader' | 'follower' | 'standalone' | 'observer' | 'not-serving' | 'closed' | 'frozen' | 'silent'
 
 export interface FakeNode {
   readonly name: string

@@ -163,8 +163,7 @@ async function readCopy(
 
 /** The leading master's registry and overlay subnets, or the reason why they could not be fetched. */
 type LeaderRegistryResult =
-  | { readonly registry: RegistrySummary; readonly subnets: readonly AgentSubnets[] }
-  | { readonly notCompared: string }
+  { readonly registry: RegistrySummary; readonly subnets: readonly AgentSubnets[] } | { readonly notCompared: string }
 
 /** Fetches the leader's registry. Call this before copying the logs that it will be compared with. */
 async function fetchLeaderRegistry(ctx: ClusterContext): Promise<LeaderRegistryResult> {

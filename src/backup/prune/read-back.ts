@@ -19,8 +19,7 @@ import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import { decideRetention, listPrunable, type PruneRules } from './retention.ts'
 
 type ReadBack =
-  | { readonly kind: 'intact' }
-  | { readonly kind: 'damaged' | 'unreadable' | 'gone'; readonly reason: string }
+  { readonly kind: 'intact' } | { readonly kind: 'damaged' | 'unreadable' | 'gone'; readonly reason: string }
 
 /** Everything that one prune has read from one store so far. */
 interface PruneCache {

@@ -31,7 +31,7 @@ export function createScreenRenderer(
 ): RunRenderer {
   let runStartedEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let tracker: ProgressTracker | undefined
-  let liveRenderPromise: Promise<void> | undefined
+  let hasBegunDrawing = false
   let displayState: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(terminalStream)
   const fallbackLogRenderer = createLogRenderer(write)
@@ -74,9 +74,14 @@ export function createScreenRenderer(
   }
 
   function draw(): void {
-    if (liveRenderPromise || !tracker) return
+    if (hasBegunDrawing || !tracker || displayState !== 'drawn') return
+    hasBegunDrawing = true
     process.once('exit', showCursor)
-    liveRenderPromise = liveScreen.render().catch(drawLines)
+    try {
+      liveScreen.render()
+    } catch (error) {
+      drawLines(error)
+    }
   }
 
   return {
@@ -91,14 +96,11 @@ export function createScreenRenderer(
       draw()
     },
     async close() {
-      await liveRenderPromise
       process.off('exit', showCursor)
       liveScreen.end()
-      if (displayState !== 'drawn' || !liveRenderPromise) return
+      if (displayState !== 'drawn' || !hasBegunDrawing) return
       try {
-        const finalScreen = createScreen(true)
-        await finalScreen.render()
-        finalScreen.end()
+        createScreen(true).print()
         displayState = 'closed'
       } catch (error) {
         drawLines(error)

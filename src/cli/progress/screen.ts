@@ -1,9 +1,9 @@
 // Draws rows on a terminal with listr2's default renderer.
 // The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the renderer has no tasks,
-// and `create` makes each frame from the rows.
+// and each frame is made from the rows.
 
 import { styleText } from 'node:util'
-import { DefaultRenderer, ListrEventManager, ListrLogger, ProcessOutput, Spinner } from 'listr2'
+import { ANSI_ESCAPE_CODES, DefaultRenderer, ListrEventManager, ListrLogger, ProcessOutput, Spinner } from 'listr2'
 import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
@@ -11,22 +11,6 @@ import type { ScreenRow, StatusMark } from './marks.ts'
 import type { ProgressScreenContent } from './rows.ts'
 
 const frameIntervalMs = 200
-
-class SlowSpinner extends Spinner {
-  override start(redrawFrame?: () => void): void {
-    super.start(redrawFrame, frameIntervalMs)
-  }
-}
-
-/** Stops listr2 from capturing other output to the stream, which would be lost if the process died. */
-class Terminal extends ProcessOutput {
-  override hijack(): void {
-    this.toStdout('\u001b[?25l', false)
-  }
-  override release(): void {
-    this.toStdout('\u001b[?25h', false)
-  }
-}
 
 /** Clears the screen. Needed after a resize, when terminals disagree about where the last frame's lines are. */
 const emptyScreen = '\u001b[2J\u001b[H'
@@ -43,79 +27,71 @@ export interface ProgressScreenOptions {
 }
 
 export class ProgressScreen extends DefaultRenderer {
-  readonly #spinner: Spinner
+  readonly #spinner = new Spinner()
+  readonly #terminal: ProcessOutput
   readonly #stream: NodeJS.WriteStream
   readonly #options: ProgressScreenOptions
   #lastColumnCount: number
   readonly #isFinal: boolean
-  #isDrawn = false
-  #hasEnded = false
+  #isCursorHidden = false
   #debugBuffer: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
-   * If `isFinalFrame` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the
-   * width, and erased at the end.
+   * If `isFinalFrame` is true, the screen is for `print`, and its lines are wrapped. Otherwise it is for `render`, and
+   * they are cut to the width.
    */
   constructor(terminalStream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinalFrame: boolean) {
-    const spinner = new SlowSpinner()
+    // It is never told to hijack the stream: output that it has captured would be lost if the process died.
+    const processOutput = new ProcessOutput(terminalStream, terminalStream)
     super(
       [],
-      {
-        formatOutput: isFinalFrame ? 'wrap' : 'truncate',
-        lazy: isFinalFrame,
-        clearOutput: !isFinalFrame,
-        spinner,
-        logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(terminalStream, terminalStream) }),
-      },
+      { formatOutput: isFinalFrame ? 'wrap' : 'truncate', logger: new ListrLogger({ useIcons: true, processOutput }) },
       new ListrEventManager(),
     )
-    this.#spinner = spinner
+    this.#terminal = processOutput
     this.#stream = terminalStream
     this.#options = options
     this.#isFinal = isFinalFrame
     this.#lastColumnCount = terminalStream.columns
   }
 
-  override async render(): Promise<void> {
-    await super.render()
-    this.#isDrawn = true
-    if (this.#hasEnded) this.end()
-    else this.#debugBuffer ??= bufferDebugLines()
+  /** Draws the screen once, and leaves it on the terminal. */
+  print(): void {
+    this.#terminal.persist(this.#createFrame())
   }
 
-  /** Stops drawing and prints the buffered debug lines. Safe to call more than once. */
+  /** Redraws the screen until `end`. */
+  override render(): void {
+    this.#debugBuffer = bufferDebugLines()
+    this.#spinner.start(() => this.update(), frameIntervalMs)
+  }
+
+  /** Erases the screen and prints the buffered debug lines. Safe to call more than once. */
   override end(): void {
-    this.#hasEnded = true
-    this.#erase()
-    this.#debugBuffer?.release()
+    const debugBuffer = this.#debugBuffer
+    if (!debugBuffer) return
+    this.#debugBuffer = undefined
+    this.#spinner.stop()
+    this.#terminal.clear()
+    this.#stream.write(ANSI_ESCAPE_CODES.CURSOR_SHOW)
+    debugBuffer.release()
   }
 
   override update(): void {
     try {
       if (this.#stream.columns !== this.#lastColumnCount) this.#stream.write(emptyScreen)
       this.#lastColumnCount = this.#stream.columns
-      const debugLines = this.#debugBuffer?.take()
-      if (debugLines) this.#printAbove(debugLines)
-      else super.update()
+      if (!this.#isCursorHidden) this.#stream.write(ANSI_ESCAPE_CODES.CURSOR_HIDE)
+      this.#isCursorHidden = true
+      // First, so that no debug line is taken and then lost if this fails.
+      const frame = this.#createFrame()
+      this.#terminal.persist(this.#debugBuffer?.take() ?? '', frame)
     } catch (error) {
       this.#options.onError(error)
     }
   }
 
-  #erase(): void {
-    if (this.#isDrawn) super.end()
-    this.#isDrawn = false
-  }
-
-  #printAbove(text: string): void {
-    this.#erase()
-    this.#stream.write(text)
-    this.render()
-      .then(() => this.#isDrawn && super.update())
-      .catch(this.#options.onError)
-  }
-
-  override create(): string {
+  #createFrame(): string {
     const { header, rows, foot }: ProgressScreenContent = this.#options.getContent()
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
     const wrapLine = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
@@ -131,7 +107,7 @@ export class ProgressScreen extends DefaultRenderer {
     const shownIcon = this.#options.hasColours ? styleText(colour, icon, { validateStream: false }) : icon
     const width = this.#isFinal ? this.#stream.columns - 6 - 2 * level : unlimitedWidth
     const title = lines.flatMap(text => wrapText(toPrintableLine(text), width)).join('\n')
-    return [...this.format(title, shownIcon, level), ...rows.flatMap(row => this.#formatRow(row, level + 1))]
+    return [...this.format(title, shownIcon, 2 * level), ...rows.flatMap(row => this.#formatRow(row, level + 1))]
   }
 }
 

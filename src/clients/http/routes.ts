@@ -15,8 +15,7 @@ export interface ProxyServer {
 
 /** `forward` hands the request itself to the proxy, `tunnel` asks it for CONNECT, and `direct` leaves it out. */
 export type OutboundRoute =
-  | { readonly kind: 'forward' | 'tunnel'; readonly proxy: ProxyServer }
-  | { readonly kind: 'direct' }
+  { readonly kind: 'forward' | 'tunnel'; readonly proxy: ProxyServer } | { readonly kind: 'direct' }
 
 /** A route gave no connection, so nothing was sent on it. The message omits the destination, which may be secret. */
 export class RouteClosedError extends OperationError {

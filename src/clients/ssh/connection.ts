@@ -36,6 +36,19 @@ export interface SshWaitOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/**
+ * Makes `close` and `destroy` drop what still waits for the peer's window. ssh2 would put the close off and send it all,
+ * so a request that was given up could arrive at any later time.
+ */
+function dropWritesOnClose(channel: ClientChannel): ClientChannel {
+  const close = channel.close.bind(channel)
+  channel.close = () => {
+    Object.assign(channel, { _chunk: undefined })
+    close()
+  }
+  return channel
+}
+
 export class SshConnection {
   readonly node: string
   readonly user: string
@@ -171,7 +184,7 @@ export class SshConnection {
           const failureMessage = `${this.node} opened no session: ${error.message}`
           reject(new NodeProtocolError(this.node, { what: failureMessage, cause: error }))
         } else if (checkWaitOver()) channel.close()
-        else resolve(channel)
+        else resolve(dropWritesOnClose(channel))
       })
     })
   }
@@ -192,7 +205,7 @@ export class SshConnection {
         this.#client.forwardOut('127.0.0.1', 0, address, port, (error, channel) => {
           if (error) reject(this.#refusal(error, address, port))
           else if (isOver()) channel.destroy()
-          else resolve(channel)
+          else resolve(dropWritesOnClose(channel))
         })
       })
       this.heartbeat.noteRoundTrip(startMs)

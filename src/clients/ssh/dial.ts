@@ -74,8 +74,6 @@ export async function dialSsh(
   const tunnel = await jump.forward(host, port, { timeoutMs: timeouts.connectTimeoutMs }).catch((error: unknown) => {
     throw tunnelError(target, jump.node, error)
   })
-  // ssh2's ChaCha20 has one nonce buffer for all connections. The jump host's packet must not be encrypted in the
-  // middle of the node's, so the writes are put off.
   const connection = await logIn(target, timeouts, coalesceWrites(tunnel), jump, authenticator)
   connection.onDrop(jump.onDrop(({ message }) => connection.close(message)))
   return connection

@@ -59,7 +59,7 @@ export async function compareMemberZnodeCounts(
 ): Promise<MemberComparisonResult> {
   const sampleRounds: ZnodeCountRound[] = []
   const silentMembers: UncomparedMember[] = []
-  for (let queriedNames = memberNames; ; ) {
+  for (let queriedNames = memberNames; ;) {
     const samplesOrFailures = await Promise.all(queriedNames.map(memberName => sampleCount(ctx, memberName)))
     const roundSamples = samplesOrFailures.flatMap(answer => ('reason' in answer ? [] : [answer]))
     silentMembers.push(...samplesOrFailures.filter(sampleOrReason => 'reason' in sampleOrReason))

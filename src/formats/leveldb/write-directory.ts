@@ -60,7 +60,7 @@ function logFile(records: readonly Buffer[]): Buffer {
     fileOffset += fragmentOrPadding.length
   }
   for (const record of records) {
-    for (let start = 0, isLast = false; !isLast; ) {
+    for (let start = 0, isLast = false; !isLast;) {
       const blockBytesLeft = logBlockBytes - (fileOffset % logBlockBytes)
       if (blockBytesLeft < logHeaderBytes) {
         appendPiece(Buffer.alloc(blockBytesLeft))

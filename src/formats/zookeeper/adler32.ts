@@ -18,7 +18,7 @@ export function adler32FromView(dataView: DataView, startOffset: number, endOffs
   let lowSum = priorChecksum & 0xffff
   let highSum = priorChecksum >>> 16
   let offset = startOffset
-  for (const lastBlockStart = endOffset - BYTES_AT_ONCE; offset <= lastBlockStart; ) {
+  for (const lastBlockStart = endOffset - BYTES_AT_ONCE; offset <= lastBlockStart;) {
     let evenByteSums = 0 // Sums of bytes 0 and 2 of each group of four.
     let oddSum = 0 // Sums of bytes 1 and 3.
     let evenRunningSums = 0 // Running sums of those sums, which give how often the high sum contains each byte.

@@ -30,8 +30,7 @@ export interface LoggedChange {
  * point.
  */
 export type ChangeLogEntry =
-  | { readonly kind: 'change'; readonly change: LoggedChange }
-  | { readonly kind: 'trouble'; readonly damage: DamageNote }
+  { readonly kind: 'change'; readonly change: LoggedChange } | { readonly kind: 'trouble'; readonly damage: DamageNote }
 
 /**
  * Yields every change, leaving out failed requests. ZooKeeper 3.4 does not log which ephemerals were deleted with a

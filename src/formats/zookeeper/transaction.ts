@@ -7,8 +7,7 @@ import { DamagedFileError } from './damage.ts'
 import { JuteReader } from './jute.ts'
 
 export type ZnodeLifetime =
-  | { readonly kind: 'persistent' | 'ephemeral' | 'container' }
-  | { readonly kind: 'ttl'; readonly ttlMs: bigint }
+  { readonly kind: 'persistent' | 'ephemeral' | 'container' } | { readonly kind: 'ttl'; readonly ttlMs: bigint }
 
 /** The change that a transaction makes. Paths and data are views, and versions are those after the change. */
 export type TxnBody =

@@ -39,10 +39,7 @@ export const getQueryValueIfAnswered = <T>(queryResult: QueryResult<T>): T | und
 
 /** A Mesos master's role. It is `not-recovered` until it has recovered its registrar log, or as the leader its registry. */
 export type MesosMasterState =
-  | MasterHealth['standing']
-  | 'leading-without-quorum'
-  | 'leading-not-recovered'
-  | 'standby-not-recovered'
+  MasterHealth['standing'] | 'leading-without-quorum' | 'leading-not-recovered' | 'standby-not-recovered'
 
 export const isNotRecovered = (state: MesosMasterState | undefined): boolean =>
   state === 'elected-not-recovered' || state === 'leading-not-recovered' || state === 'standby-not-recovered'
@@ -113,10 +110,7 @@ export interface HealthChecksSummary {
 
 /** Identifies something that isn't working, either on one node or in the whole cluster. */
 export type Symptom =
-  | `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}`
-  | 'agents'
-  | 'apps'
-  | 'frameworks'
+  `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}` | 'agents' | 'apps' | 'frameworks'
 
 export interface DiagnosedCause {
   /** The id of the rule in `causes/` that detected this cause. */

@@ -87,8 +87,7 @@ const oldestTested = new Map([
 ])
 
 export type PackageUpgradeNeedForDcos =
-  | { readonly needsUpgrade: 'yes'; readonly atLeast: string }
-  | { readonly needsUpgrade: 'no' | 'unknown' }
+  { readonly needsUpgrade: 'yes'; readonly atLeast: string } | { readonly needsUpgrade: 'no' | 'unknown' }
 
 /**
  * Returns whether a DC/OS version needs a newer package. Cosmos can't tell: packages name only their oldest supported

@@ -37,7 +37,7 @@ export function checkVersionStep(from: string, to: string): readonly Risk[] {
     : []
   if (isDocumented(from, to)) return bugRisks
   const viaVersions: string[] = []
-  for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to); ) {
+  for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to);) {
     const stopVersion: string = nextStopVersion
     nextStopVersion = stops.findLast(
       candidate => isOlder(stopVersion, candidate) && isOlder(candidate, to) && isDocumented(stopVersion, candidate),

@@ -8,13 +8,7 @@ export type ClusterKindName = 'dcos' | 'zookeeper' | 'connection-string'
  * that the operator installed, and `member-hosts` a shell on its servers.
  */
 export type ClusterFeature =
-  | 'dcos'
-  | 'mesos'
-  | 'marathon'
-  | 'plain-zookeeper'
-  | 'member-hosts'
-  | 'shell'
-  | 'connection-string'
+  'dcos' | 'mesos' | 'marathon' | 'plain-zookeeper' | 'member-hosts' | 'shell' | 'connection-string'
 
 /** Anything that has a kind, such as a cluster file. The default is DC/OS. */
 export interface HasClusterKind {

@@ -53,7 +53,7 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
     const move: Move = { ctx, run, node, log: step.log, waits: new Map(), movedCounts: new Map(), givenUp: new Set() }
     // As long as a gate may wait.
     const endsAt = performance.now() + 2 * within * 1000
-    for (let answeredAt = performance.now(); ; ) {
+    for (let answeredAt = performance.now(); ;) {
       // An election hides the tasks for a while.
       const view = await advance(move).catch((error: unknown) =>
         performance.now() - answeredAt < within * 1000 ? void step.log(errorMessage(error)) : Promise.reject(error),

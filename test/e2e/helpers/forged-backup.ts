@@ -66,7 +66,7 @@ const headerBytes = 16
 /** A record: Adler-32 of its bytes as a long, their number, the bytes, and a B. */
 function forgedLog(name: string, bytes: Buffer, { from, to }: Forgery): Buffer {
   if (!/\/log\.[0-9a-f]+$/.test(name)) return bytes
-  for (let at = headerBytes; at + 12 <= bytes.length; ) {
+  for (let at = headerBytes; at + 12 <= bytes.length;) {
     const length = bytes.readInt32BE(at + 8)
     if (length === 0) break
     const record = bytes.subarray(at + 12, at + 12 + length)

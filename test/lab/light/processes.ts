@@ -28,7 +28,7 @@ export function listRunningProcesses(): readonly Process[] {
 export function familyOf(leader: number): readonly number[] {
   const all = listRunningProcesses()
   const family = new Set(all.filter(({ pid, session }) => pid === leader || session === leader).map(({ pid }) => pid))
-  for (let size = -1; size !== family.size; ) {
+  for (let size = -1; size !== family.size;) {
     size = family.size
     for (const { pid, parent } of all) if (parent === leader || family.has(parent)) family.add(pid)
   }

@@ -76,7 +76,7 @@ async function noteStatus(status: JsonObject): Promise<void> {
 }
 
 async function keepWatching(): Promise<never> {
-  for (let knowsAll = false; ; ) {
+  for (let knowsAll = false; ;) {
     if ((await findMesosLeader().catch(() => leader)) !== leader) throw new Error('Mesos has lost its leader')
     if (unreconciled.length > 0) await send('RECONCILE', { tasks: unreconciled })
     // Without a list, Mesos names all tasks that it has, also those that ZooKeeper does not know.

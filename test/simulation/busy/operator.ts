@@ -44,7 +44,7 @@ export class Operator {
     while (nowInSeconds() - this.#world.unansweredAt < 30) await passTime(30)
     const oracle = new Oracle(this.#world, command, this.violations)
     this.#oracle = oracle
-    for (let line = this.#spell(command); this.violations.length === 0; ) {
+    for (let line = this.#spell(command); this.violations.length === 0;) {
       const typedAt = nowInSeconds()
       const firstLine = trace.lines.length
       const interruption = this.#interruptions-- > 0 ? this.#drawInterruption(command) : undefined

@@ -315,7 +315,7 @@ async function* nothing(): AsyncGenerator<Uint8Array> {}
 
 /** Random bytes in chunks of odd sizes. */
 async function* chunks(bytes: number, seen: (chunk: Buffer) => void = () => {}): AsyncGenerator<Uint8Array> {
-  for (let left = bytes; left > 0; ) {
+  for (let left = bytes; left > 0;) {
     const chunk = randomBytes(Math.min(left, 70_001))
     left -= chunk.length
     seen(chunk)

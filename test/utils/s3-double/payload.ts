@@ -71,7 +71,7 @@ function unframed(raw: Buffer, kind: string, headers: ReadonlyMap<string, string
 
 function trailersAt(raw: Buffer, from: number, headers: ReadonlyMap<string, string>, link: Seed | undefined) {
   const trailers = new Map<string, string>()
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     const line = lineAt(raw, at)
     at += line.length + 2
     if (line === '') break

@@ -38,8 +38,7 @@ type Plain = Options &
   )
 
 export type FieldShape =
-  | Plain
-  | (Options & { readonly type: 'either'; readonly pick: (fieldValue: DefinitionValueWithPath) => Plain })
+  Plain | (Options & { readonly type: 'either'; readonly pick: (fieldValue: DefinitionValueWithPath) => Plain })
 
 const simple =
   (fieldType: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaultOptions: Options = {}) =>

@@ -55,7 +55,7 @@ export class CompressedLineBuffer {
         const compressedBytes = Buffer.isBuffer(heldOrSpilled) ? heldOrSpilled : this.#file.read(heldOrSpilled)
         const text = await decompress(compressedBytes, { chunkSize: 2 * pieceBytes })
         let keptBytes = 0
-        for (let start = 0; start < text.length; ) {
+        for (let start = 0; start < text.length;) {
           const end = text.indexOf(newline, start) + 1
           if (keepLine(index++)) keptBytes += keptBytes === start ? end - start : text.copy(text, keptBytes, start, end)
           start = end

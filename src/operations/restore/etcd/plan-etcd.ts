@@ -69,8 +69,7 @@ async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
 
 /** The running etcd. `keys` is missing if there are too many to compare. */
 type CurrentEtcd =
-  | (Pick<LiveEtcdRange, 'revision' | 'keyCount'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
-  | { readonly reason: string }
+  (Pick<LiveEtcdRange, 'revision' | 'keyCount'> & Partial<Pick<LiveEtcdRange, 'keys'>>) | { readonly reason: string }
 
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
 function previewEtcdRestore(

@@ -1,4 +1,4 @@
-// A terminal for tests: a stream that keeps what a real one would show. Knows the few escape sequences that log-update writes;
+// A terminal for tests: a stream that keeps what a real one would show. Knows the few escape sequences that listr2 writes;
 // any other one is an error, so that no test passes on a screen that was read wrongly.
 import { Socket } from 'node:net'
 

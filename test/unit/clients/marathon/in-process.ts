@@ -71,7 +71,7 @@ export class SimulatedMarathon {
   /** Ends every deployment that can end. */
   async settle(): Promise<void> {
     const { state } = this
-    for (let before: unknown; before !== state.tasks; ) {
+    for (let before: unknown; before !== state.tasks;) {
       before = state.tasks
       await state.reconcile(new OfferRound(agents), message => {
         if (message.kind === 'kill') state.tasks = state.tasks.filter(({ id }) => id !== message.taskId)

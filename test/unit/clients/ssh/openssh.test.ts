@@ -3,8 +3,10 @@
 
 import { execFile, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { access, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:http'
+import { createServer as createTcpServer } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -78,6 +80,28 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     await Promise.all([plain.stop(), closed.stop()])
     await folder.remove()
   })
+
+  test.each(['m1', 'm2'])(
+    'a tunnel to %s that is given up sends nothing more of what it had to hold back',
+    async name => {
+      const stalled = createTcpServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
+      onTestFinished(() => void stalled.close())
+      await once(stalled, 'listening')
+      const accepted = once(stalled, 'connection')
+      const tunnel = await (await hosts.host(name)).connect(stalled.address().port, { timeoutMs: hangLimitMs })
+      const [socket] = await accepted
+      // Far more than the window of SSH and the kernel's buffers hold.
+      const request = Buffer.alloc(50_000_000)
+
+      tunnel.on('error', () => {}).write(request)
+      tunnel.destroy()
+
+      let receivedBytes = 0
+      socket.on('data', chunk => (receivedBytes += chunk.length)).on('error', () => {})
+      await new Promise(resolve => socket.resume().once('close', resolve))
+      expect(receivedBytes).toBeLessThan(request.length / 2)
+    },
+  )
 
   test('a noisy .bashrc does not enter what a script prints', async () => {
     const ran = await m1.run('echo "$1|$2"; echo complaint >&2; cat; exit 3', {
