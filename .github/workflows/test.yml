@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       # Tests end servers, and something must reap their children.
       options: --init
     steps:
@@ -33,7 +33,7 @@ jobs:
     needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 15
-    container: node:22-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,5 +1,4 @@
 // Counts znode differences by subtree, and keeps the first few of each.
-import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 
@@ -60,7 +59,15 @@ export class ZnodeDiffSummary {
 }
 
 function groupIn<K extends string>(groups: Map<K, SubtreeChanges>, key: K): SubtreeChanges {
-  return getOrCreate(groups, key, () => ({ subtree: key, created: 0, deleted: 0, data: 0, acl: 0, stat: 0, first: [] }))
+  return groups.getOrInsertComputed(key, () => ({
+    subtree: key,
+    created: 0,
+    deleted: 0,
+    data: 0,
+    acl: 0,
+    stat: 0,
+    first: [],
+  }))
 }
 
 export const countSubtreeChanges = ({ created, deleted, data: dataChanges, acl, stat }: SubtreeChanges): number =>

@@ -3,7 +3,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { RetentionRules } from '../../plan/actions/backup.ts'
@@ -32,7 +32,10 @@ interface PruneCache {
 const getCachesByStore = oncePerContext(() => new Map<ClusterContext['store'], PruneCache>())
 
 const getCache = (ctx: ClusterContext): PruneCache =>
-  getOrCreate(getCachesByStore(ctx), ctx.store, () => ({ cache: createBackupMetadataCache(), readBacks: new Map() }))
+  getCachesByStore(ctx).getOrInsertComputed(ctx.store, () => ({
+    cache: createBackupMetadataCache(),
+    readBacks: new Map(),
+  }))
 
 /** The plan fills it, so that the run need not read each manifest again. */
 export const getPruneMetadataCache = (ctx: ClusterContext): BackupMetadataCache => getCache(ctx).cache

@@ -1,6 +1,6 @@
 // Reads a JSON object of a backup once for all steps of a run.
 
-import { getOrCreate, getOrFetch, oncePerContext } from '../../cluster/context/cache.ts'
+import { getOrFetch, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { PinnedBackupObject } from '../../plan/actions/backup.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
@@ -13,7 +13,7 @@ const getParsedByStore = oncePerContext(() => new Map<ClusterContext['store'], M
  * @throws Error if it is not the backup that was planned
  */
 export function readBackupJson(ctx: ClusterContext, pinnedObject: PinnedBackupObject): Promise<unknown> {
-  const jsonByDigest = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
+  const jsonByDigest = getParsedByStore(ctx).getOrInsertComputed(ctx.store, () => new Map())
   return getOrFetch(jsonByDigest, pinnedObject.sha256, async () => {
     const { plain: openPlainStream } = await openBackupObjectPinnedByDigest(ctx, pinnedObject)
     return parseJsonStream(openPlainStream())

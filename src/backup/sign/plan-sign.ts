@@ -6,7 +6,6 @@ import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
@@ -131,7 +130,9 @@ function comparer(
   return async (unsignedBackupName, nextTrustedBackupName) => {
     const baselineLabel = nextTrustedBackupName ?? 'the cluster as it is now'
     try {
-      const baselineSidePromise = getOrCreate(baselineSideByLabel, baselineLabel, () => openSide(nextTrustedBackupName))
+      const baselineSidePromise = baselineSideByLabel.getOrInsertComputed(baselineLabel, () =>
+        openSide(nextTrustedBackupName),
+      )
       const diffLines = await differences(await baselineSidePromise, await openSide(unsignedBackupName))
       return diffLines.length === 0
         ? [`It has the same apps, jobs, agents and users as ${baselineLabel}.`]

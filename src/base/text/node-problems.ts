@@ -10,7 +10,7 @@ interface NodeMessage {
 
 /** Leaves out the node's name, and the address that follows it in brackets. */
 function withoutNode({ node, message }: NodeMessage): string {
-  const name = node.replaceAll(/\W/g, '\\$&')
+  const name = RegExp.escape(node)
   const hostAndPort = new RegExp(`${name} \\((\\S+:\\d+)\\)`).exec(message)?.[1] ?? ''
   return message.replaceAll(hostAndPort, '').replaceAll(new RegExp(`(?<![\\w./-])${name}(?![\\w/-]|\\.\\w)`, 'g'), '')
 }

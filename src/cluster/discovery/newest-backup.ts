@@ -7,7 +7,7 @@ import { getNameOfBackupBeforeRestore } from '../../store/manifest.ts'
 import { findNewestGoodBackup, getNewestIntactBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { findNormalSizes, type NormalSizes } from '../../store/normal-size.ts'
 import { getChroot } from '../config/connect.ts'
-import { type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
+import { type ContextWithCache, oncePerContext } from '../context/cache.ts'
 import type { BackupStoreContext, ClusterContext } from '../context/cluster-context.ts'
 import { getContextForStore, getStoreName, listStoreNames, withStoreTimeLimit } from '../context/stores.ts'
 import { isLongerResponseCachingEnabled } from './request-cache.ts'
@@ -36,7 +36,7 @@ export function getBackupCatalog(
     })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
   const pendingListings = getPendingListings({ cache })
-  return getOrCreate(pendingListings, store, () => open().finally(() => pendingListings.delete(store)))
+  return pendingListings.getOrInsertComputed(store, () => open().finally(() => pendingListings.delete(store)))
 }
 
 /**

@@ -3,7 +3,7 @@ import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ContextCache, type ContextWithCache, getOrCreate, oncePerContext } from '../context/cache.ts'
+import { type ContextCache, type ContextWithCache, oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, createNodeServiceHttpClient, type NodeQueryContext } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
@@ -111,7 +111,7 @@ export function sharePendingRequest<C extends NodeQueryContext, T>(
   return shareInSurvey((ctx, node) => {
     if (!isLongerResponseCachingEnabled(ctx)) return queryNode(ctx, node)
     const pendingByNode = getPendingByNode(ctx)
-    return getOrCreate(pendingByNode, node, () => queryNode(ctx, node).finally(() => pendingByNode.delete(node)))
+    return pendingByNode.getOrInsertComputed(node, () => queryNode(ctx, node).finally(() => pendingByNode.delete(node)))
   })
 }
 

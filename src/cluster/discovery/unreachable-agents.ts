@@ -14,7 +14,7 @@ import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { loadAgeDecrypter } from '../config/identity-file.ts'
-import { getOrCreate, oncePerContext } from '../context/cache.ts'
+import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, maxResponseBytes } from '../context/cluster-context.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 import { getBackupCatalog } from './newest-backup.ts'
@@ -86,7 +86,7 @@ function lookUpHostsCached(
   ageIdentityFile: string | undefined,
 ): Promise<HostLookup> {
   const cacheKey = [ageIdentityFile, ...lostAgents.map(({ id }) => id)].join()
-  return getOrCreate(getHostLookups(ctx), cacheKey, () => lookUpHosts(ctx, lostAgents, ageIdentityFile))
+  return getHostLookups(ctx).getOrInsertComputed(cacheKey, () => lookUpHosts(ctx, lostAgents, ageIdentityFile))
 }
 
 async function lookUpHosts(

@@ -2,7 +2,7 @@
 
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
-import { getOrCreate, oncePerContext } from '../context/cache.ts'
+import { oncePerContext } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 
 /** When each agent was first seen unreachable. */
@@ -11,7 +11,7 @@ const getAbsences = oncePerContext(() => new Map<NodeName, number>())
 /** Returns the seconds since this process first saw the agent unreachable. */
 function secondsUnavailable(ctx: ClusterContext, agentName: NodeName): number {
   const nowMs = performance.now()
-  return (nowMs - getOrCreate(getAbsences(ctx), agentName, () => nowMs)) / 1000
+  return (nowMs - getAbsences(ctx).getOrInsertComputed(agentName, () => nowMs)) / 1000
 }
 
 export const resetAgentUnreachableTimer = (ctx: ClusterContext, agentName: NodeName): void =>

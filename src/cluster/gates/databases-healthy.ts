@@ -3,7 +3,6 @@
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ScriptResult } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { getOrCreate } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import type { HostFacts } from '../dcos/host-facts.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
@@ -40,9 +39,9 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   const iamByMaster = new Map<NodeName, Promise<HostFacts['iamRanges']>>()
   const etcdByMaster = new Map<NodeName, Promise<ScriptResult>>()
   const askIam = (node: NodeName) =>
-    getOrCreate(iamByMaster, node, async () => (await fetchBasicHostFacts(ctx, node)).iamRanges)
+    iamByMaster.getOrInsertComputed(node, async () => (await fetchBasicHostFacts(ctx, node)).iamRanges)
   const askEtcd = (node: NodeName) =>
-    getOrCreate(etcdByMaster, node, async () =>
+    etcdByMaster.getOrInsertComputed(node, async () =>
       (await ctx.hosts.host(node)).run(diagnoseEtcdScript, {
         purpose: 'checking etcd',
         runAs: 'root',

@@ -7,7 +7,6 @@ import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { atThisGate } from '../../plan/override.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
-import { getOrCreate } from '../context/cache.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { interruptedInstallSuggestion } from '../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
@@ -70,7 +69,7 @@ export async function compareNodeVersions(
         return `has an interrupted package installation (${nodeStatus.brokenSwap})`
       }
       if (!nodeStatus.version) return `has no readable /${dcosVersionFile}`
-      getOrCreate(nodesByVersion, nodeStatus.version, () => []).push(node)
+      nodesByVersion.getOrInsertComputed(nodeStatus.version, () => []).push(node)
       return undefined
     },
   )

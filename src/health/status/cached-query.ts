@@ -13,7 +13,6 @@ import {
   NoShellError,
   SudoRefusedError,
 } from '../../clients/ssh/errors.ts'
-import { getOrCreate } from '../../cluster/context/cache.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../../cluster/context/dcos-kind.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import {
@@ -71,7 +70,7 @@ export class QueryCache {
   }
 
   #getFact<T>(factName: string): CachedFact<T> {
-    return getOrCreate(this.#factByName, factName, () => ({})) as CachedFact<T>
+    return this.#factByName.getOrInsertComputed(factName, () => ({})) as CachedFact<T>
   }
 }
 

@@ -2,7 +2,6 @@
 
 import { readCtime, readCzxid, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
 import { type WalkedZnodeData, walkZnodeData } from '../../clients/zookeeper/walk/walk.ts'
-import { getOrCreate } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { readSdkServiceIds, type SdkServiceIds } from '../../cluster/dcos/scheduler-znodes.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
@@ -49,7 +48,7 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
   const tallyByService = new Map<string, ServiceTally>()
   const idsByService = new Map<string, SdkServiceIds[]>()
   const addIds = (key: string, path: string, data: Uint8Array | null) =>
-    getOrCreate(idsByService, key, () => []).push(...readSdkServiceIds(znodeKeyToPath(path), data))
+    idsByService.getOrInsertComputed(key, () => []).push(...readSdkServiceIds(znodeKeyToPath(path), data))
   const { unreadable, bounds: zxidBounds } = await withBatchClient(ctx, batchClient =>
     walkZnodeData(batchClient, '/', {
       isWanted: candidatePath => candidatePath.startsWith(serviceZnodePrefix),
@@ -57,7 +56,7 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
         if (znode.path === '/') return
         const key = getServiceKey(znode.path)
         add(
-          getOrCreate(tallyByService, key, () => createTally(znode)),
+          tallyByService.getOrInsertComputed(key, () => createTally(znode)),
           znode,
         )
         addIds(key, znode.path, znode.data)

@@ -8,7 +8,7 @@ import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { sendSmallRequest } from '../../clients/http/small-request.ts'
 import { getProxyOptions } from '../../cluster/config/proxy-options.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
-import { type ContextWithCache, getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
+import { type ContextWithCache, oncePerContext } from '../../cluster/context/cache.ts'
 import type { ContextWithClusterFile } from '../../cluster/context/cluster-kind.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import type { PinnedArchive } from '../../plan/actions/member.ts'
@@ -34,7 +34,9 @@ export function loadArchive(
   pinned: PinnedArchive,
   version: string,
 ): Promise<Buffer> {
-  return getOrCreate(getLoadedArchives(ctx), `${pinned.sha512} ${version}`, () => readAndCheck(ctx, pinned, version))
+  return getLoadedArchives(ctx).getOrInsertComputed(`${pinned.sha512} ${version}`, () =>
+    readAndCheck(ctx, pinned, version),
+  )
 }
 
 async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, zookeeperVersion: string) {

@@ -4,7 +4,7 @@ import type { MemberChanges } from '../../../runbooks/configure-members.ts'
 import { errorMessage, refusedError } from '../../base/errors.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { formatFullList, formatShortList } from '../../base/text/format.ts'
-import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { fetchNodeRecord, findRecordOfStart, readNodeRecords } from '../../cluster/discovery/node-records.ts'
@@ -65,7 +65,7 @@ const getEditsByNode = oncePerContext(() => new Map<NodeName, Promise<Edit | und
  * @throws DcosctlError REFUSED
  */
 const findEdit = (ctx: ClusterContext, node: NodeName): Promise<Edit | undefined> =>
-  getOrCreate(getEditsByNode(ctx), node, () =>
+  getEditsByNode(ctx).getOrInsertComputed(node, () =>
     fetchEdit(ctx, node).catch(async (error: unknown) => {
       if (!isServing(await fetchMemberRole(ctx, node))) return undefined
       throw refusedError(

@@ -2,7 +2,7 @@
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { getOrCreate, oncePerContext } from '../../cluster/context/cache.ts'
+import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getLedgerSettings } from '../../cluster/discovery/ledger-settings.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
@@ -66,7 +66,7 @@ const getTrackers = oncePerContext(() => new Map<object, Tracker>())
 /** Returns the ledger, with only those `missing` tasks that concern the question. */
 export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question: Question): Promise<LedgerView> {
   const { concerns, maxAgeMs = 0, waitsFor, ends } = question
-  const tracker = getOrCreate(getTrackers(ctx), run.memory ?? noRun, (): Tracker => ({}))
+  const tracker = getTrackers(ctx).getOrInsertComputed(run.memory ?? noRun, (): Tracker => ({}))
   const progress = getRolloutProgress(run)
   const { agents } = await fetchAgents(ctx)
   const listNodes = (listed: typeof agents) => new Set(listed.map(agent => getAgentName(ctx, agent)))

@@ -199,7 +199,7 @@ describe(name, unless(why), () => {
     await onNode(lab, 'a1', `mount -t tmpfs none ${ownNode}`)
     await lab.node('a1').exec(`systemctl start ${unit}.service`)
     for (const line of ['status', 'check', 'backup schedule show'])
-      expect(await look(line), line).toContain("can't start: dcosctl needs Node.js 22.18 or newer; none was found")
+      expect(await look(line), line).toContain("can't start: dcosctl needs Node.js 26.15 or newer; none was found")
     await onNode(lab, 'a1', `umount ${ownNode}`)
     expect(await look('backup schedule show')).toContain('failed (exit 2): dcosctl needs Node.js')
 

@@ -34,26 +34,26 @@ function installed(): string {
 const launch = (launcher: string, path: string) =>
   spawnSync(launcher, ['check'], { env: { PATH: path }, encoding: 'utf8' })
 
-test.each(['v22.18.0', 'v24.1.0', 'v26.10.0'])('Node %s is fit', version => {
+test.each(['v26.15.0', 'v26.100.1', 'v28.1.0'])('Node %s is fit', version => {
   const { status, stdout } = launch(installed(), pathWithNode(version))
 
   expect(status).toBe(0)
   expect(stdout).toContain('bin/run.js check')
 })
 
-test.each(['v20.20.2', 'v22.17.9', 'v18.0.0'])('Node %s is not, and the cure is said', version => {
+test.each(['v26.14.9', 'v24.24.0', 'v22.18.0'])('Node %s is not, and the cure is said', version => {
   const { status, stderr } = launch(installed(), pathWithNode(version))
 
   expect(status).toBe(2)
-  expect(stderr).toContain(`needs Node.js 22.18 or newer; ${version} was found`)
-  expect(stderr).toContain('install Node.js 22.18 or newer')
+  expect(stderr).toContain(`needs Node.js 26.15 or newer; ${version} was found`)
+  expect(stderr).toContain('install Node.js 26.15 or newer')
 })
 
 test('through a symbolic link it finds its own place', () => {
   const link = join(folder, 'dcosctl')
   symlinkSync(installed(), link)
 
-  expect(launch(link, pathWithNode('v26.0.0')).stdout).toContain(`${folder}/package/bin/run.js`)
+  expect(launch(link, pathWithNode('v26.15.0')).stdout).toContain(`${folder}/package/bin/run.js`)
 })
 
 test('a Node from npm that lacks a library: the library is named, not another `npm install`', () => {

@@ -68,7 +68,7 @@ test.for(systems)('%s: Node.js is gone, and no start has failed yet', async syst
   program(join(bin, 'node'), 'exit 127')
 
   expect((await failure())?.what).toBe(
-    "the scheduled backup can't start: dcosctl needs Node.js 22.18 or newer; none was found",
+    "the scheduled backup can't start: dcosctl needs Node.js 26.15 or newer; none was found",
   )
 })
 

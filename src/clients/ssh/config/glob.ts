@@ -23,11 +23,9 @@ function toExpression(globToken: string, bracketNegation: string | undefined, br
   if (bracketBody !== undefined)
     return `[${bracketNegation ? '^' : ''}${bracketBody.replaceAll(/(.)(?:-(.))?/gs, toCharacterRange)}]`
   if (globToken === '*') return '.*'
-  return globToken === '?' ? '.' : escapeCharacter(globToken.slice(-1))
+  return globToken === '?' ? '.' : RegExp.escape(globToken.slice(-1))
 }
 
 /** A range that runs backwards matches nothing, while a regular expression refuses it. */
 const toCharacterRange = (_: string, first: string, last = first): string =>
-  first <= last ? `${escapeCharacter(first)}-${escapeCharacter(last)}` : ''
-
-const escapeCharacter = (character: string): string => character.replace(/\W/, '\\$&')
+  first <= last ? `${RegExp.escape(first)}-${RegExp.escape(last)}` : ''

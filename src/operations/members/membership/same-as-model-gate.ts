@@ -18,7 +18,7 @@ async function describeServer(
   const { address, host = address, knownAs = [], clientPort } = getEnsembleMember(ctx, node)
   const { process, servers } = await inspectMemberHost(ctx, node)
   const { ports = [], logins = [] } = (serves && (await readServerTraits(ctx, node))) || {}
-  const ownNames = [node, address, host, ...knownAs].map(name => name.replaceAll(/\W/g, '\\$&')).join('|')
+  const ownNames = [node, address, host, ...knownAs].map(RegExp.escape).join('|')
   const ownName = new RegExp(`(?<![\\w.])(${ownNames})(\\.[a-z][\\w.-]*)?(?!\\w)`, 'g')
   const portsOfList = [clientPort, ...servers.map(({ electionPort }) => electionPort)]
   const texts = [
