@@ -6,8 +6,8 @@ import { pairBySeed } from '../utils/sampling.ts'
 const numbers = (length: number) => Array.from({ length }, (_, index) => index)
 const list = fc.integer({ min: 1, max: 8 }).map(numbers)
 
-test('each seed meets every value, in as few pairs as that takes', () => {
-  fc.assert(
+test('each seed meets every value, in as few pairs as that takes', async () => {
+  await fc.assert(
     fc.property(list, list, fc.nat(), (firsts, seconds, seed) => {
       const pairs = pairBySeed(firsts, seconds, seed)
 
@@ -18,8 +18,8 @@ test('each seed meets every value, in as few pairs as that takes', () => {
   )
 })
 
-test('consecutive seeds go through all pairs, which is what no seed returns', () => {
-  fc.assert(
+test('consecutive seeds go through all pairs, which is what no seed returns', async () => {
+  await fc.assert(
     fc.property(list, list, fc.nat(), (firsts, seconds, seed) => {
       const seeds = numbers(Math.min(firsts.length, seconds.length)).map(step => seed + step)
       const all = pairBySeed(firsts, seconds, undefined)

@@ -93,7 +93,7 @@ async function collectWith(log: string, since = new Date(0)): Promise<string> {
 }
 
 test('the archive has the start and the id of each record, and the records after it', async () => {
-  const archive = await collectWith(inJournal(fc.sample(planted, 100).map(toLog).join('\n')))
+  const archive = await collectWith(inJournal((await fc.sample(planted, { numRuns: 100 })).map(toLog).join('\n')))
 
   expect(archive.split('\n').filter(line => line.includes(mark))).toEqual([])
   for (const start of ['Got JobSpec(dump,***', 'Got AppDefinition(/web,***', 'Stop(Pod(id="/pod",***'])
@@ -138,7 +138,7 @@ test('an answer that breaks off is not quoted', async () => {
 test('what `status` quotes from a log has none', async () => {
   const redact = await getRedactor(fakeContext().ctx)
 
-  fc.assert(fc.property(planted, values => !redact(toLog(values)).includes(mark)))
+  await fc.assert(fc.property(planted, values => !redact(toLog(values)).includes(mark)))
 })
 
 /** Returns the plan or the error, with all their fields. */
@@ -160,7 +160,7 @@ test('neither the plan nor the error has any, also if a template wrote them with
   )
   const place = fc.constantFrom(...Object.values(places))
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom<(values: Planted) => object>(toApp, toPod),
       formats,
       planted,
@@ -228,6 +228,6 @@ test('a journal has none, also if Marathon or Metronome quotes the definition in
     expect(journal).toContain('422 Object is not valid')
     expect(journal).not.toContain(mark)
   }
-  for (const [index, values] of fc.sample(planted, 8).entries())
+  for (const [index, values] of (await fc.sample(planted, { numRuns: 8 })).entries())
     await run(values, ['app', 'job', 'pod'][index % 3] ?? 'app', index)
 })

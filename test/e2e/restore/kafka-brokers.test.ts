@@ -36,9 +36,11 @@ const history = fc.record({
   isSaved: fc.boolean(),
 })
 const firstSeed = Number(process.env.KAFKA_SEED ?? 1)
-const rounds = Array.from({ length: 10 }, (_, at) => firstSeed + at).flatMap(seed =>
-  fc.sample(fc.noBias(history), { seed, numRuns: 1 }).map(round => ({ seed, ...round })),
-)
+const rounds = await Array.fromAsync({ length: 10 }, async (_, at) => {
+  const seed = firstSeed + at
+  const [round] = await fc.sample(fc.noBias(history), { seed, numRuns: 1 })
+  return { seed, ...round }
+})
 /** This round restores twice. The second restore finds the rebuilt topics in ZooKeeper, and must keep them. */
 const repeatedSeed =
   rounds.find(

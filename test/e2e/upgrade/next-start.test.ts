@@ -280,9 +280,11 @@ describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMis
 
   test('environment files are read as systemd reads them', async () => {
     changed = agent
-    const texts = fc
-      .sample(fc.string({ unit: fc.constantFrom(...'A=', '\nB=', ...'  \n\\"\'#;x'), maxLength: 14 }), 150)
-      .map(text => `A=${text}\n`)
+    const values = await fc.sample(
+      fc.string({ unit: fc.constantFrom(...'A=', '\nB=', ...'  \n\\"\'#;x'), maxLength: 14 }),
+      { numRuns: 150 },
+    )
+    const texts = values.map(text => `A=${text}\n`)
     const script = texts.map(
       text => `echo ${Buffer.from(text).toString('base64')} | base64 -d >/run/test.env
         systemd-run -qP -p EnvironmentFile=/run/test.env env -0 </dev/null | base64 -w 0; echo`,

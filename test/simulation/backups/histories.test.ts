@@ -333,7 +333,7 @@ for (const numRuns of [historiesInCi, Number(process.env.HISTORIES ?? 200)])
     extendedUnless(numRuns === historiesInCi),
     async () => {
       await fc.assert(
-        fc.asyncProperty(history, async ({ keep, events, looksAt }) => {
+        fc.property(history, async ({ keep, events, looksAt }) => {
           const model = startModel(keep)
           for (const one of events) await play(model, one)
           for (const name of names) model.stores[name].isDown = false

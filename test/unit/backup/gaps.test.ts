@@ -66,7 +66,7 @@ test('whatever the nights lack, pruning keeps the newest of each part and nothin
     return all.filter((_, index) => decisions[index]?.isKept)
   }
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.subarray(kinds), { minLength: 1, maxLength: 6 }), lacking => {
       const all = nights(manifest, lacking)
       const needed = [all.length - 1, ...kinds.map(kind => lacking.findLastIndex(night => !night.includes(kind)))]

@@ -27,9 +27,9 @@ test('a library stands where it is first included, and only there', () => {
   expect(readScript({ dirname }, 'main.sh')).toBe("a $& $'\nb\n. /etc/os-release\n")
 })
 
-test('a variable arrives as it is', () => {
+test('a variable arrives as it is', async () => {
   const pieces = fc.constantFrom("'", '"', '$(exit 9)', '`', '\\', '\n', ' ', '*', 'ä', ';')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: pieces }), value => {
       expect(run(withVariables('printf %s "$value"', { value })).stdout).toBe(value)
     }),

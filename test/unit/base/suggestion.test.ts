@@ -24,16 +24,16 @@ afterEach(() => setSuggestedConfig(undefined))
 
 const anyText = fc.string({ unit: fc.constantFrom(...`a /:'"\\$;&|*~#\n-`) })
 
-test('a shell reads each value as one argument', () => {
-  const values = fc.sample(anyText, 200)
+test('a shell reads each value as one argument', async () => {
+  const values = await fc.sample(anyText, { numRuns: 200 })
 
   const printed = execFileSync('sh', ['-c', String(shell`printf '%s\\0' ${values}`)], { encoding: 'utf8' })
 
   expect(printed.split('\0').slice(0, -1)).toEqual(values)
 })
 
-test('a value stays one of the arguments', () => {
-  fc.assert(fc.property(anyText, text => suggest`see:  cat ${text} -`.command.args.length === 3))
+test('a value stays one of the arguments', async () => {
+  await fc.assert(fc.property(anyText, text => suggest`see:  cat ${text} -`.command.args.length === 3))
 })
 
 test('commands and lists are inserted, and what is empty leaves no gap', () => {
@@ -112,8 +112,8 @@ test('a report about a copy names its store, and the next one does not', async (
   expect(String(list)).toBe('see:  dcosctl backup list')
 })
 
-test('any stored text is stored again as it was', () => {
-  fc.assert(
+test('any stored text is stored again as it was', async () => {
+  await fc.assert(
     fc.property(anyText, anyText, (words, command) => {
       const stored = `${words}:  ${command}`
       return toStoredSuggestion(parseStoredSuggestion(stored)) === stored

@@ -49,7 +49,7 @@ test('four healthy gates take one steady time, and each passes under its own id'
 test('they end at the first moment when all were healthy for the whole time', async () => {
   const trouble = fc.record({ gate: fc.constantFrom(...names), round: fc.nat(8) })
   await fc.assert(
-    fc.asyncProperty(fc.array(trouble, { maxLength: 6 }), async troubles => {
+    fc.property(fc.array(trouble, { maxLength: 6 }), async troubles => {
       const { run, seconds } = fourGates((name, second) =>
         troubles.every(({ gate, round }) => gate !== name || round * 5 !== second),
       )

@@ -68,13 +68,13 @@ test('every event there is can be written and read', () => {
   expect(read(written).records.map(({ event }) => event)).toEqual(all)
 })
 
-test('cut off anywhere, the records before the cut are read and nothing else', () => {
+test('cut off anywhere, the records before the cut are read and nothing else', async () => {
   let end = 0
   const ends = lines.map(line => {
     end += Buffer.byteLength(line)
     return end
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: whole.length }), length => {
       const { records, wholeBytes } = read(whole.subarray(0, length))
 
@@ -89,8 +89,8 @@ test('a tail of zeros, as a power cut leaves it, is dropped', () => {
   expect(read(Buffer.concat([whole, Buffer.alloc(4096), Buffer.from('}\n')])).records).toHaveLength(lines.length)
 })
 
-test('any flipped bit in a whole record is noticed, and what stands before it is given along', () => {
-  fc.assert(
+test('any flipped bit in a whole record is noticed, and what stands before it is given along', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: whole.length - 2 }), fc.integer({ min: 0, max: 7 }), (byte, bit) => {
       const damaged = Buffer.from(whole)
       damaged.writeUInt8(damaged.readUInt8(byte) ^ (1 << bit), byte)

@@ -87,11 +87,11 @@ test('a time needs no zone while the host has the time of UTC', () => {
   expect(parseWindowEnd('05:00', now)).toBe('2027-01-16T05:00:00.000Z')
 })
 
-test('any text is a usage error or a time to come, without a date within a day', () => {
+test('any text is a usage error or a time to come, without a date within a day', async () => {
   const nearlyTime = fc.stringMatching(
     /^(202[678]-[01]\d-[0-3]\d[T ])?[0-2]?\d:[0-6]\d(:[0-6]\d)?(Z|[+-][0-2]\d:[036]0)?$/,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearlyTime, fc.string()), text => {
       let leftMs: number
       try {

@@ -63,9 +63,9 @@ test.each([
 
 const name = 'systemd names the same next times for the translation as cron reckons'
 
-test(name, unless(notInstalled(['systemd-analyze'])), () => {
+test(name, unless(notInstalled(['systemd-analyze'])), async () => {
   const base = new Date('2026-11-27T10:17:00Z')
-  fc.assert(
+  await fc.assert(
     fc.property(expressions, text => {
       const lines = cronToOnCalendar(parseCron(text))
       const ours = getNextCronRuns({ text }, 5, base).map(moment => moment.toISOString())

@@ -28,9 +28,9 @@ test('finds the users of several statements, and tables without rows', () => {
   expect(summary.signingKeyHash).toBeUndefined()
 })
 
-test('no description hides or invents a user, and any change of it is noticed', () => {
+test('no description hides or invents a user, and any change of it is noticed', async () => {
   const text = fc.array(fc.constantFrom("'", '\\', '(', ')', ',', ';', '--', '\n', '"', 'e', "), (9, 'x', 'eve')"))
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.constantFrom(escaped, doubled), (pieces, quote) => {
       const summaryWith = (description: string) =>
         summarizeIamDump(tables + insert([`1, ${quote(description)}, 'ann'`, "2, NULL, 'bob'"]))
@@ -49,9 +49,9 @@ test('the order of rows does not matter', () => {
   expect(summarizeIamDump(insert(rows)).hashByTable).toEqual(summarizeIamDump(insert(rows.toReversed())).hashByTable)
 })
 
-test('nothing makes it throw or stall', () => {
+test('nothing makes it throw or stall', async () => {
   const dump = tables + insert(["1, e'a\\'b', 'ann'"])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(dump.length), fc.nat(dump.length), fc.string(), (from, to, noise) => {
       expect(summarizeIamDump(dump.slice(0, from) + noise + dump.slice(to)).rowHashByUid.size).toBeLessThan(4)
     }),

@@ -10,8 +10,8 @@ const mistakeIn = (text: string) => {
   return 'problems' in located ? located.problems : []
 }
 
-test('reads what JSON.parse reads, and finds each value again', () => {
-  fc.assert(
+test('reads what JSON.parse reads, and finds each value again', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue()), value => {
       const text = JSON.stringify(value, null, 2)
       const located = parseJsonWithLocations(text)
@@ -36,10 +36,10 @@ test('comments, a comma too many and a byte order mark are no mistakes', () => {
   expect('problems' in located || located.lineOf(['c', 1, 'missing'])).toBe(4)
 })
 
-test('comments and last commas may stand wherever space may', () => {
+test('comments and last commas may stand wherever space may', async () => {
   const filler = fc.constantFrom('', ' ', '\n', '\u00a0', ' /* , */ ', ' // ]\n', ' # "\n')
-  fc.assert(
-    fc.property(fc.jsonValue(), fc.infiniteStream(filler), (value, fillers) => {
+  await fc.assert(
+    fc.property(fc.jsonValue(), fc.iterator(filler, { minLength: Infinity }), (value, fillers) => {
       const lines = JSON.stringify(value, null, 1).split('\n')
       const withCommas = lines.map((line, at) => (/^ *[\]}]/.test(lines[at + 1] ?? '') ? `${line},` : line))
       const text = withCommas.map(line => `${line}${fillers.next().value}${fillers.next().value}`).join('')

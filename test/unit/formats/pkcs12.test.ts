@@ -24,10 +24,10 @@ describe('a PKCS #12 file', unless(notInstalled(['openssl'])), () => {
     expect(found.map(pem => new X509Certificate(pem).subject)).toEqual(['CN=one', 'CN=two'])
   })
 
-  test('that is cut or changed gives certificates or a reason, and no other error', () => {
+  test('that is cut or changed gives certificates or a reason, and no other error', async () => {
     const whole = makeStore('-nokeys', '-iter', '1')
     const at = fc.nat(whole.length - 1)
-    fc.assert(
+    await fc.assert(
       fc.property(at, fc.nat(255), fc.option(at, { nil: undefined }), (offset, byte, end) => {
         try {
           const found = readPkcs12Certificates(

@@ -40,8 +40,8 @@ test.each([
   expect(() => decodeSnappy(block, 1_000)).toThrow(SnappyDamageError)
 })
 
-test('random bytes are decoded within the limit or refused as damage, never anything else', () => {
-  fc.assert(
+test('random bytes are decoded within the limit or refused as damage, never anything else', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), block => {
       try {
         expect(decodeSnappy(block, 500).length).toBeLessThanOrEqual(500)

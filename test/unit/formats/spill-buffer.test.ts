@@ -6,9 +6,9 @@ import fc from '../../utils/fast-check.ts'
 import { unless } from '../../utils/needs.ts'
 import { scratch } from '../../utils/scratch.ts'
 
-test('every range reads as it was appended, also between the appends', () => {
+test('every range reads as it was appended, also between the appends', async () => {
   const step = fc.tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(), fc.nat())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 20 }), fc.nat(40), fc.array(step), (blockBytes, maxHeldBytes, steps) => {
       const buffer = new SpillBuffer(blockBytes, maxHeldBytes)
       let all = Buffer.alloc(0)

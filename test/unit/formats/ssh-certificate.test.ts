@@ -26,7 +26,7 @@ test.each([forAHost, publicKey, '', 'OPENSSH'])('anything else is no certificate
   expect(parseSshCertificate(base64)).toBeUndefined()
 })
 
-test('no damage makes it throw, or gives a time that is no date', () => {
+test('no damage makes it throw, or gives a time that is no date', async () => {
   const { length } = Buffer.from(forADay, 'base64')
   const changes = fc.array(fc.tuple(fc.nat(length - 1), fc.nat(255)), { maxLength: 8 })
   const property = fc.property(changes, fc.nat(2 * length), (changed, cutAt) => {
@@ -35,5 +35,5 @@ test('no damage makes it throw, or gives a time that is no date', () => {
     const { startMs = 0, endMs = 0 } = parseSshCertificate(bytes.subarray(0, cutAt).toString('base64')) ?? {}
     for (const time of [startMs, endMs]) expect(new Date(time).getTime()).toBe(time)
   })
-  fc.assert(property, { numRuns: 2000 })
+  await fc.assert(property, { numRuns: 2000 })
 })

@@ -537,7 +537,7 @@ test('many agents with one fault take four lines', () => {
   ])
 })
 
-test('whatever a node answers, its silent ZooKeeper gets a cause and a next step', () => {
+test('whatever a node answers, its silent ZooKeeper gets a cause and a next step', async () => {
   const name = fc.constantFrom(
     'now',
     'uptime',
@@ -554,7 +554,7 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
     fc.string(),
     fc.constantFrom('999999999999999', '5 root /a', 'ActiveState=failed InactiveEnterTimestampMonotonic=1'),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(name, text)), lines => {
       const value = parseNodeDiagnostics(
         ['service zookeeper=2181 dcos-exhibitor', ...lines.map(line => line.join('='))].join('\n'),

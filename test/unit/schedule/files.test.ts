@@ -92,9 +92,9 @@ test('cron skips files in cron.d that have a dot: a cluster with dots in its nam
   expect(getScheduleUnitName('eu-1.example.com')).toBe('dcosctl-backup-eu-1_example_com')
 })
 
-test('any words survive the crontab and the shell', () => {
+test('any words survive the crontab and the shell', async () => {
   const word = fc.string({ unit: fc.constantFrom(...`ab/ %'"$\`&;|<>()*?[]#~=!{}-.`), minLength: 1, maxLength: 12 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 5 }), words => {
       const line = escapeCronCommand(quoteShellCommand(words))
       const [command = ''] = line.replaceAll('\\%', '\0').split('%') // as cron(8) takes it apart
@@ -117,8 +117,8 @@ describe('a file says of itself', () => {
     })
   })
 
-  test('that it was edited, whichever character it was', () => {
-    fc.assert(
+  test('that it was edited, whichever character it was', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: text.indexOf('\n') + 1, max: text.length - 1 }), at => {
         expect(classifyManagedFile(text.slice(0, at) + '\u0001' + text.slice(at + 1)).kind).toBe('edited')
       }),

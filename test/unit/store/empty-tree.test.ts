@@ -79,11 +79,11 @@ test.each([
   },
 )
 
-test('the set of paths counts like a Set, also where hashes crowd', () => {
+test('the set of paths counts like a Set, also where hashes crowd', async () => {
   const changes = fc.array(
     fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1020, max: 1026 })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(changes, steps => {
       const [set, oracle] = [new HashSet(), new Set<number>()]
       for (const [isAdded, round, slot] of steps)

@@ -91,7 +91,7 @@ test('no mix of names and types changes anything outside', async () => {
     .map(parts => parts.join('/'))
   const type = fc.constantFrom('file', 'directory', 'symlink', 'link')
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.record({ name: path, type, linkname: path }), { maxLength: 5 }), async entries => {
+    fc.property(fc.array(fc.record({ name: path, type, linkname: path }), { maxLength: 5 }), async entries => {
       const { parent, folder, outside, unpack } = setUp()
       const before = outside()
 

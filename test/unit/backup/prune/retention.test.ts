@@ -119,8 +119,8 @@ describe('for any backups and any rules', () => {
     zone: fc.constantFrom('UTC', 'Europe/Berlin', 'Pacific/Kiritimati', 'America/Caracas'),
   })
 
-  test('kept is the union of what each rule keeps by itself', () => {
-    fc.assert(
+  test('kept is the union of what each rule keeps by itself', async () => {
+    await fc.assert(
       fc.property(candidates, anyRules, (all, by) => {
         const names: readonly (keyof Keep)[] = ['last', 'within', 'hourly', 'daily', 'weekly', 'monthly', 'yearly']
         const alone = names.flatMap(name => kept(all, { ...by, keep: { ...nothing, [name]: by.keep[name] } }))
@@ -129,8 +129,8 @@ describe('for any backups and any rules', () => {
     )
   })
 
-  test('each rule keeps one backup of each period, its newest', () => {
-    fc.assert(
+  test('each rule keeps one backup of each period, its newest', async () => {
+    await fc.assert(
       fc.property(candidates, fc.integer({ min: 1, max: 6 }), (all, daily) => {
         const days = new Map(all.map(backup => [backup.slice(0, 10), backup] as const).toSorted())
         const newest = [...days.values()].toSorted().slice(-daily)
@@ -139,8 +139,8 @@ describe('for any backups and any rules', () => {
     )
   })
 
-  test('raising a rule never removes more', () => {
-    fc.assert(
+  test('raising a rule never removes more', async () => {
+    await fc.assert(
       fc.property(candidates, anyRules, fc.constantFrom(...keysOfKeep), few, (all, by, name, more) => {
         const after = new Set(kept(all, { ...by, keep: { ...by.keep, [name]: by.keep[name] + more } }))
         expect(kept(all, by).filter(backup => !after.has(backup))).toEqual([])
@@ -148,9 +148,9 @@ describe('for any backups and any rules', () => {
     )
   })
 
-  test('removing any part of what is not kept changes no other fate: neither a second prune nor one beside it removes more', () => {
-    fc.assert(
-      fc.property(candidates, anyRules, fc.infiniteStream(fc.boolean()), (all, by, coin) => {
+  test('removing any part of what is not kept changes no other fate: neither a second prune nor one beside it removes more', async () => {
+    await fc.assert(
+      fc.property(candidates, anyRules, fc.iterator(fc.boolean(), { minLength: Infinity }), (all, by, coin) => {
         const before = decide(all, by)
         const gone = new Set(
           before.filter(({ isKept }) => !isKept && coin.next().value === true).map(({ backup }) => backup),
@@ -167,8 +167,8 @@ describe('for any backups and any rules', () => {
     )
   })
 
-  test('every one has a fate with a reason, oldest first, in whatever order they came', () => {
-    fc.assert(
+  test('every one has a fate with a reason, oldest first, in whatever order they came', async () => {
+    await fc.assert(
       fc.property(candidates, anyRules, (all, by) => {
         const fates = decide(all, by)
         expect(fates.map(({ backup }) => backup)).toEqual(all.toSorted())

@@ -22,9 +22,9 @@ test.each([
   expect(decodeText(bytes).problem).toEqual({ line, says: expect.stringContaining(says) })
 })
 
-test('bytes without a problem are encoded back exactly', () => {
+test('bytes without a problem are encoded back exactly', async () => {
   const pieces = fc.constantFrom('efbbbf', 'fffe', 'feff', 'efbfbd', '61', '0a', 'c3bc', 'fc', '3dd8', '80de', '6100')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 6 }), hex => {
       const bytes = Buffer.from(hex.join(''), 'hex')
       const { text, encoding, problem } = decodeText(bytes)

@@ -30,9 +30,9 @@ test('each protocol has its variable, and lower case wins', () => {
   expect(proxyOf('https://a.test', { HTTP_PROXY: 'p' })).toBeUndefined()
 })
 
-test('no nonsense in NO_PROXY hides the entry after it', () => {
+test('no nonsense in NO_PROXY hides the entry after it', async () => {
   const nonsense = fc.string({ unit: fc.constantFrom('10.0.0.0', '::', '/', ':', '[', ']', '33', '1', '.', '%', ',') })
-  fc.assert(
+  await fc.assert(
     fc.property(nonsense, fc.constantFrom('a.test', '10.1.2.3', '[fd00::1]'), (text, host) => {
       expect(proxyOf(`https://${host}`, { HTTPS_PROXY: 'p', NO_PROXY: `${text},${host}` })).toBeUndefined()
     }),

@@ -12,7 +12,7 @@ const schema = z.object({
   any: z.unknown().optional(),
 })
 
-test('whatever the answer is: as if it had been parsed whole', () => {
+test('whatever the answer is: as if it had been parsed whole', async () => {
   const slave = fc.record({ id: fc.oneof(fc.string(), fc.integer()), more: fc.jsonValue(), other: fc.jsonValue() })
   const answer = fc.record(
     {
@@ -24,7 +24,7 @@ test('whatever the answer is: as if it had been parsed whole', () => {
     },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(answer, fc.constantFrom(undefined, 1, '\t'), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent)
       const { success, data } = parseJsonSelectively(Buffer.from(text), schema)

@@ -73,8 +73,8 @@ const uri = fc
   )
   .map(parts => parts.join(''))
 
-test('accepts the URIs that Java accepts', unless(notInstalled(['java'])), () => {
-  const uris = fc.sample(uri, Number(process.env.URIS ?? 20_000))
+test('accepts the URIs that Java accepts', unless(notInstalled(['java'])), async () => {
+  const uris = await fc.sample(uri, { numRuns: Number(process.env.URIS ?? 20_000) })
 
   const answers = askJava(uris)
 

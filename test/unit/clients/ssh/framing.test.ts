@@ -32,8 +32,8 @@ const body = fc
   .map(parts => Buffer.concat(parts))
   .filter(bytes => !bytes.includes(`\n${token} exit `))
 
-test('noise in front and noise behind stay out, and every byte between comes through', () => {
-  fc.assert(
+test('noise in front and noise behind stay out, and every byte between comes through', async () => {
+  await fc.assert(
     fc.property(body, body, sizes, fc.integer({ min: 0, max: 255 }), (noise, bytes, cut, exit) => {
       const all = Buffer.concat([
         noise,
@@ -46,8 +46,8 @@ test('noise in front and noise behind stay out, and every byte between comes thr
   )
 })
 
-test('output that was cut off has no exit, so it can not be taken for whole', () => {
-  fc.assert(
+test('output that was cut off has no exit, so it can not be taken for whole', async () => {
+  await fc.assert(
     fc.property(body, sizes, fc.integer({ min: 1, max: 15 }), (bytes, cut, missing) => {
       const all = Buffer.concat([Buffer.from(`\n${token} ready\n`), bytes, Buffer.from(`\n${token} exit 0\n`)])
       expect(through(all.subarray(0, all.length - missing), cut).exit).toBeUndefined()

@@ -11,8 +11,8 @@ const word = fc.string({
   ),
 })
 
-test.each(['/bin/sh', '/bin/bash'])('any words come out of %s as they went in', shell => {
-  fc.assert(
+test.each(['/bin/sh', '/bin/bash'])('any words come out of %s as they went in', async shell => {
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 20 }), words => {
       const script = `printf '%s\\0' ${words.map(shellQuote).join(' ')}`
       expect(execFileSync(shell, ['-c', script]).toString('utf8')).toBe(words.map(one => `${one}\0`).join(''))

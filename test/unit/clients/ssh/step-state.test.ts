@@ -93,8 +93,8 @@ describe('another step at work is', () => {
   )
 })
 
-test('any part id comes back from its escaped name, which is safe for a folder and a unit', () => {
-  fc.assert(
+test('any part id comes back from its escaped name, which is safe for a folder and a unit', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', minLength: 1 }), name => {
       expect(escapeUnitName(name)).toMatch(/^[A-Za-z0-9_-][A-Za-z0-9._-]*$/)
       expect(unescapeUnitName(escapeUnitName(name))).toBe(name)

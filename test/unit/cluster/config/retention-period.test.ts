@@ -25,9 +25,9 @@ test.each(['', '6', '1y6m', '6 m', '6M', '6mo', 'months', '-1w', '2 fortnights']
   expect(parsePeriod(text)).toBeUndefined()
 })
 
-test('any text is a time from 0 on, or none', () => {
+test('any text is a time from 0 on, or none', async () => {
   const pieces = fc.constantFrom('1', '24', '.', ' ', 'd', 'm', 'w', 'y', 's', 'month', 'constructor', '\n')
-  fc.assert(fc.property(fc.array(pieces), parts => (parsePeriod(parts.join('')) ?? 0) >= 0))
+  await fc.assert(fc.property(fc.array(pieces), parts => (parsePeriod(parts.join('')) ?? 0) >= 0))
 })
 
 test.each(['25m', '30m', '90m', '180m', '6 minutes', '6 months', '1h6m', undefined])('%s is clear', within => {

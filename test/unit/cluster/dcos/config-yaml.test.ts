@@ -75,9 +75,9 @@ test.each([
   expect(() => parse(content)).not.toThrow('sesame')
 })
 
-test('any text is either refused or equal to itself', () => {
+test('any text is either refused or equal to itself', async () => {
   const pieces = fc.constantFrom('master_list: ', 'a: ', '\n', '- ', '[', ']', '&x ', '*x', '<<: ', '{}', '"', '1', ' ')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces), words => {
       const read = () => parse(words.join(''))
       try {

@@ -63,7 +63,7 @@ for (const { release, hasDigests } of servers) {
       })
       const record = new Map([['/app', '']])
       await write(({ create }) => create('/app'))
-      const draws = fc.sample(fc.noBias(fc.nat(1e6)), { seed, numRuns: 140 })
+      const draws = await fc.sample(fc.noBias(fc.nat(1e6)), { seed, numRuns: 140 })
       for (const [epoch, count] of [70, 25, 3, 30, 12].entries()) {
         if (epoch > 0) await restart(epoch % 2 ? members : [await findLeader()])
         await write(async application => {
@@ -74,7 +74,7 @@ for (const { release, hasDigests } of servers) {
 
       for (const [index, member] of members.entries()) {
         const numRuns = release === 'debian' ? chooseRounds(3, 60) : chooseRounds(15, 60)
-        for (const damage of [{}, ...fc.sample(fc.noBias(damageOf(member)), { seed: seed + index, numRuns })]) {
+        for (const damage of [{}, ...(await fc.sample(fc.noBias(damageOf(member)), { seed: seed + index, numRuns }))]) {
           const label = `${member.name} with ${JSON.stringify(Object.entries(damage))} of ${listDataFiles(member)}`
           const damaged = () => open({ [member.name]: damage })
           const check = { ask: 'files-complete', members: [member.name] } as const

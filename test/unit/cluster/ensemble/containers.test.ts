@@ -127,9 +127,9 @@ describe('what the host sees', () => {
     expect([processes, containedProcesses.map(({ containerId }) => containerId)]).toEqual([[], [compose.id]])
   })
 
-  test('a description that is cut off anywhere gives a container or a clear error', () => {
+  test('a description that is cut off anywhere gives a container or a clear error', async () => {
     const text = recorded('compose.inspect')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length), fc.nat(40), fc.string(), (at, length, insert) => {
         try {
           parseContainer('docker', text.slice(0, at) + insert + text.slice(at + length))

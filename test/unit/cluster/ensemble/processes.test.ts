@@ -41,8 +41,8 @@ test('the scratch server of a drill is no member', () => {
   expect(read({ unit: 'dcosctl-drill-0a1b.service' })).toEqual([])
 })
 
-test('no argument of a process can change whose it is', () => {
-  fc.assert(
+test('no argument of a process can change whose it is', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary-ascii' })), words => {
       expect(read({ words: ['java', ...words] })).toMatchObject([{ pid: 70, user: 'zookeeper' }])
     }),

@@ -209,7 +209,7 @@ test('a node is recorded before a step changes it', async () => {
   expect(await findNodeChanges(ctx, 'm1')).toMatchObject({ peer: null, changes: [{ after: '5' }] })
 })
 
-test('whatever a node prints, its facts are short, and other variables are hidden', () => {
+test('whatever a node prints, its facts are short, and other variables are hidden', async () => {
   const key = fc.constantFrom(
     ...'service limit unit file setting variable listener running iptables nft route mount owner line myid zoo package'.split(
       ' ',
@@ -219,7 +219,7 @@ test('whatever a node prints, its facts are short, and other variables are hidde
     fc.string({ maxLength: 800 }),
     fc.constantFrom('TOKEN=s3cr3t', 'Environment=A=s3cr3t', 'constructor:1', '/a/|root'),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(key, value)), lines => {
       const output = [...lines.map(line => line.join('=')), 'complete=yes'].join('\n')
       for (const fact of parseNodeFacts(output, '10.0.0.1', () => 'HMAC')?.facts ?? []) {

@@ -89,9 +89,9 @@ test('what a master logs about the node comes first, and no line has a secret', 
   expect(await find('port-taken')).toEqual([])
 })
 
-test('any output gives at most ten short quotes', () => {
+test('any output gives at most ten short quotes', async () => {
   const line = fc.tuple(fc.constantFrom('error=1 2 a[3]: ', 'error=', ''), fc.string({ maxLength: 200, size: 'max' }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 14 }), lines => {
       const found = parseRecentErrors(lines.map(parts => parts.join('')).join('\n'), 100, String)
 

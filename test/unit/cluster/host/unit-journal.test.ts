@@ -141,7 +141,7 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
   })
 })
 
-test('whatever a journal holds, the quote is short and the numbers are sound', () => {
+test('whatever a journal holds, the quote is short and the numbers are sound', async () => {
   const known = Object.values(versions).flatMap(({ start, exit, waitFails, restart }) => [
     ...start,
     ...exit('dumped', '6/ABRT'),
@@ -153,7 +153,7 @@ test('whatever a journal holds, the quote is short and the numbers are sound', (
     fc.string({ maxLength: 600 }).map(text => `agent[7]: ${text}`),
     fc.string(),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 40 }), entries => {
       const { exit = { exitCount: 1, secondsAgo: 0, excerpt: '' }, recentError = '' } = read([entries])
       expect(Math.max(recentError.length, exit.excerpt?.length ?? 0)).toBeLessThan(320)

@@ -78,7 +78,7 @@ describe('a snapshot of a real etcd', unless(etcdMissing()), () => {
     // Most of the structure is at the start of a page.
     const edit = fc.tuple(fc.nat(pages.length / pageBytes - 1), fc.oneof(fc.nat(64), fc.nat(700)), fc.nat(255))
     let refused = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), edits => {
         try {
           changed(pages, copy => edits.map(([page, at, byte]) => copy.writeUInt8(byte, page * pageBytes + at)))()

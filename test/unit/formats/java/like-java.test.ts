@@ -13,7 +13,7 @@ import { scratch } from '../../../utils/scratch.ts'
 const main = 'NoSuchMain'
 
 describe('beside Java', unless(notInstalled(['java'])), () => {
-  test('2,000 generated properties files have the same entries', () => {
+  test('2,000 generated properties files have the same entries', async () => {
     const pieces = [
       'a',
       'b',
@@ -33,7 +33,9 @@ describe('beside Java', unless(notInstalled(['java'])), () => {
       '!',
       '\\u0041',
     ]
-    const texts = fc.sample(fc.string({ unit: fc.constantFrom(...pieces), maxLength: 25, size: 'max' }), 2000)
+    const texts = await fc.sample(fc.string({ unit: fc.constantFrom(...pieces), maxLength: 25, size: 'max' }), {
+      numRuns: 2000,
+    })
     const input = texts.map(text => `${btoa(`${text}\nz`)}\n`).join('')
 
     const { stdout, stderr } = spawnSync('java', [join(import.meta.dirname, 'PrintProperties.java')], {
@@ -96,7 +98,7 @@ test('Java 8 does not know JDK_JAVA_OPTIONS', async () => {
 test('any file of arguments is read, and ends', async () => {
   const unit = fc.constantFrom('-Da=', '"', "'", '\\', '\n', '\r', ' ', '#', '@f', 'x')
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit, maxLength: 200, size: 'max' }), async text => {
+    fc.property(fc.string({ unit, maxLength: 200, size: 'max' }), async text => {
       const start = { argv: ['java', '-Dfirst=1', '@f'], environment: {}, isJava8: false }
 
       expect((await readJvmSystemProperties(start, async () => text)).get('first')).toBe('1')

@@ -76,7 +76,7 @@ test.each([
   expect(() => identity(flags)).toThrow(InvalidMesosValueError)
 })
 
-test('any text is either invalid, or equal to itself', () => {
+test('any text is either invalid, or equal to itself', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'ab12:;,.-[]{}() "\n') })
   const check = (flags: object) => {
     try {
@@ -85,7 +85,7 @@ test('any text is either invalid, or equal to itself', () => {
       return error instanceof InvalidMesosValueError
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(text, each => check({ resources: `a:${each}` }) && check({ attributes: `a:${each}` })),
     { numRuns: 2000 },
   )

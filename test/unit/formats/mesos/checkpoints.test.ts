@@ -51,9 +51,9 @@ describe('the checkpoints of a real agent', () => {
     expect(readWith('task.updates', Buffer.from(updates).fill(0, 4, 40)).damagedFiles).toHaveLength(1)
   })
 
-  test('no changed byte makes the reader throw', () => {
+  test('no changed byte makes the reader throw', async () => {
     const names = fc.constantFrom(...messages, 'task.updates', 'forked.pid')
-    fc.assert(
+    await fc.assert(
       fc.property(names, fc.nat(), fc.nat(255), (name, at, byte) => {
         const bytes = Buffer.from(meta.files.get(pathOf(name)) ?? '')
         bytes[at % bytes.length] = byte

@@ -72,9 +72,9 @@ describe.each([
     expect(essential(whole.files).some(name => name.endsWith('.ldb'))).toBe(true)
   })
 
-  test('with any bit changed is refused, or shows the same state, or an earlier one as the end of a torn log', () => {
+  test('with any bit changed is refused, or shows the same state, or an earlier one as the end of a torn log', async () => {
     const names = essential(whole.files)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), fc.nat(7), (which, where, bit) => {
         const name = names[which % names.length] ?? ''
         const damaged = Buffer.from(whole.files.get(name) ?? [])
@@ -92,9 +92,9 @@ describe.each([
     )
   })
 
-  test('with any file cut off anywhere is refused, or shows a state it once had', () => {
+  test('with any file cut off anywhere is refused, or shows a state it once had', async () => {
     const names = essential(whole.files)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), (which, where) => {
         const name = names[which % names.length] ?? ''
         const content = whole.files.get(name) ?? Buffer.of()
@@ -106,10 +106,10 @@ describe.each([
     )
   })
 
-  test('with any file overwritten by zeros or rubbish for a stretch is refused, or shows a state it once had', () => {
+  test('with any file overwritten by zeros or rubbish for a stretch is refused, or shows a state it once had', async () => {
     const names = essential(whole.files)
     const stretch = fc.uint8Array({ minLength: 1, maxLength: 64 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), stretch, fc.boolean(), (which, where, rubbish, zeros) => {
         const name = names[which % names.length] ?? ''
         const damaged = Buffer.from(whole.files.get(name) ?? [])

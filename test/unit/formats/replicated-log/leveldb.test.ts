@@ -82,7 +82,7 @@ describe.each([
     const parent = temporaryFolder()
     let run = 0
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async steps => {
+      fc.property(fc.array(step, { maxLength: 40 }), async steps => {
         const directory = join(parent, String(run++))
         const tuning = { compression, writeBufferSize: 64 << 10 }
         let db = await openLevel(directory, tuning)

@@ -31,8 +31,8 @@ const entries = fc.uniqueArray(fc.tuple(fc.stringMatching(/^[0-9]{10}$/), fc.uin
   selector: ([key]) => key,
 })
 
-test('what is written reads back the same, however it falls on blocks', () => {
-  fc.assert(
+test('what is written reads back the same, however it falls on blocks', async () => {
+  await fc.assert(
     fc.property(entries, pairs => {
       const { values } = readLevelDb(buildLevelDbFiles(new Map(pairs)))
 

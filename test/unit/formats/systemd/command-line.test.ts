@@ -31,7 +31,7 @@ test('an empty value resets a list', () => {
   expect(listUnitFileValues('A=1\nA=\n A = 2\nAB=3\n;A=4\n', 'A')).toEqual(['2'])
 })
 
-test('no text makes it throw or lose the program', () => {
+test('no text makes it throw or lose the program', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a/ "\'\\%$({[*+\n-') })
-  fc.assert(fc.property(text, text, (written, shown) => resolve(`/x ${written}`, `/x ${shown}`).argv[0] === '/x'))
+  await fc.assert(fc.property(text, text, (written, shown) => resolve(`/x ${written}`, `/x ${shown}`).argv[0] === '/x'))
 })

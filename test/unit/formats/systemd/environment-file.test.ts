@@ -25,9 +25,9 @@ test('a backslash in quotes escapes any character only in old versions', () => {
   expect(parse(text, 219)).toEqual({ A: 'xy', B: 'xy"', C: "x'" })
 })
 
-test('any text is read, and none takes long', () => {
+test('any text is read, and none takes long', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'A= \t\n\r\\"\'#;x') })
-  fc.assert(fc.property(text, each => parseEnvironmentFile(each, 219).every(([name]) => /^\w+$/.test(name))))
+  await fc.assert(fc.property(text, each => parseEnvironmentFile(each, 219).every(([name]) => /^\w+$/.test(name))))
   for (const piece of ['A ', ' ', '" ', "''", '\\', 'A=\n'])
     expect(runWithinHangLimit(() => parseEnvironmentFile(`A=${piece.repeat(200_000)}`, 252))).not.toHaveLength(0)
 })

@@ -14,7 +14,7 @@ const contents = fc.dictionary(paths, fc.constantFrom('', 'x', 'acl'), { maxKeys
 
 test('each change is counted once, and the examples are the first paths', async () => {
   await fc.assert(
-    fc.asyncProperty(contents, contents, async (before, after) => {
+    fc.property(contents, contents, async (before, after) => {
       const [olds, news] = [whole(before), whole(after)]
       const tally = (keys: string[]) => ({ count: keys.length, examples: keys.sort().slice(0, 3) })
 

@@ -51,7 +51,7 @@ test.each([
   expect(nameServers(parsed(text).servers).map(({ name }) => name)).toEqual(names)
 })
 
-test('any text is refused, or has valid and distinct names and reads the same when it is written again', () => {
+test('any text is refused, or has valid and distinct names and reads the same when it is written again', async () => {
   const parts = fc.constantFrom(
     'zk',
     '1',
@@ -71,7 +71,7 @@ test('any text is refused, or has valid and distinct names and reads the same wh
     'Z',
   )
   let accepted = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: parts, maxLength: 8 }), text => {
       const result = parseConnectionString(text)
       if ('problem' in result) return

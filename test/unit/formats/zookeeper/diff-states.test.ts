@@ -37,7 +37,7 @@ const contents = fc.dictionary(paths, fc.constantFrom('', 'x', 'y', 'acl', 'acl2
 
 test('the differences applied to one state give the other', async () => {
   await fc.assert(
-    fc.asyncProperty(contents, contents, async (before, after) => {
+    fc.property(contents, contents, async (before, after) => {
       const [olds, news] = [whole(before), whole(after)]
       const found = await differences(before, after)
       const applied = new Map(olds)

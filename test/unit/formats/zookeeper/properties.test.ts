@@ -86,7 +86,7 @@ const lines = async (found: InspectedZookeeperState): Promise<string> => (await 
 
 test('random transactions over a fuzzy snapshot give the tree of the model', async () => {
   await fc.assert(
-    fc.asyncProperty(plan, async chosen => {
+    fc.property(plan, async chosen => {
       const { model, files } = write(chosen)
       const inspection = await rebuildAndVerifyZookeeperTree(asDataFiles(files), { rules: '3.6' })
       expect(inspection).toMatchObject({ claim: 'exact', zxid: model.zxid })
@@ -99,7 +99,7 @@ test('random transactions over a fuzzy snapshot give the tree of the model', asy
 
 test('a state in the midst of the logs is given as the model had it, or not at all', async () => {
   await fc.assert(
-    fc.asyncProperty(plan, fc.integer({ min: 1, max: 80 }), async (chosen, at) => {
+    fc.property(plan, fc.integer({ min: 1, max: 80 }), async (chosen, at) => {
       const { model, fuzzies, files } = write(chosen)
       const upTo = BigInt(Math.min(at, Number(model.zxid)))
       const inspection = await rebuildAndVerifyZookeeperTree(asDataFiles(files), { rules: '3.6', upTo })
@@ -120,7 +120,7 @@ const damage = fc.record({
 
 test('cut and flipped files never crash it, and what is claimed is a state that was', async () => {
   await fc.assert(
-    fc.asyncProperty(plan, fc.array(damage, { minLength: 1, maxLength: 2 }), async (chosen, damages) => {
+    fc.property(plan, fc.array(damage, { minLength: 1, maxLength: 2 }), async (chosen, damages) => {
       const { model, files } = write(chosen)
       const damaged = new Map(files)
       for (const { file, at, bit } of damages) {
@@ -168,7 +168,7 @@ test('every prefix of a snapshot is damaged, at a place within it', async () => 
 
 test('bytes that are no log end without a record', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 300 }), async bytes => {
+    fc.property(fc.uint8Array({ maxLength: 300 }), async bytes => {
       const parts = await drain(decodeTransactionLog(writtenOver(bytes, 7)))
       expect(parts).toMatchObject([{ kind: 'end', logEnd: { kind: 'no-header' } }])
     }),

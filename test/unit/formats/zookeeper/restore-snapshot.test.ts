@@ -134,7 +134,7 @@ const znode = fc.record({
 
 test('any znodes come back from what was written as they were', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(znode, { minLength: 1, maxLength: 40 }), async znodes => {
+    fc.property(fc.array(znode, { minLength: 1, maxLength: 40 }), async znodes => {
       const all = znodes.map((one, at): [string, Znode] => [at === 0 ? '' : `/n${at}`, { ...one, children: 0 }])
       const acls = new AclIdTable()
       for (const [, { acl }] of all) acls.idOf(acl ?? [])

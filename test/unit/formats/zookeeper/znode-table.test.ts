@@ -57,8 +57,8 @@ const step = fc.oneof(
 
 test.each([undefined, 0])(
   'what was put in is there, changed as it was, and what was taken out is not; held: %s',
-  maxHeldBytes => {
-    fc.assert(
+  async maxHeldBytes => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), steps => {
         const table = new ZnodeTable(maxHeldBytes)
         const wanted = new Map<string, Znode>()
@@ -118,13 +118,13 @@ test('many come and go, and nothing is lost when the table grows', () => {
   }
 })
 
-test('numbers whose hashes are the same, or meet in one slot, are all found, in any order of coming and going', () => {
+test('numbers whose hashes are the same, or meet in one slot, are all found, in any order of coming and going', async () => {
   const steps = fc.array(fc.record({ number: fc.integer({ min: 1, max: 60 }), comes: fc.boolean() }), {
     maxLength: 200,
   })
   // Of 1024 slots: the last, the first, and hashes that only their upper bits tell apart.
   const hashes = [1023, 1023, 2047, 0, 1024, 1, 0xffff_ffff, 1022]
-  fc.assert(
+  await fc.assert(
     fc.property(steps, all => {
       const index = new PathIndex()
       const there = new Set<number>()
@@ -146,9 +146,9 @@ test('numbers whose hashes are the same, or meet in one slot, are all found, in 
   )
 })
 
-test('pieces of an arena never lie in one another, and what was given back is used again', () => {
+test('pieces of an arena never lie in one another, and what was given back is used again', async () => {
   const sizes = fc.oneof(fc.integer({ min: 1, max: 3000 }), fc.constantFrom(131_072, 131_073, 2_000_000))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ size: sizes, stays: fc.boolean() }), { maxLength: 80 }), all => {
       const arena = new ByteArena()
       const kept: { readonly place: number; readonly size: number; readonly fill: number }[] = []
@@ -188,8 +188,8 @@ test('a size is enough, a multiple of 8, and at most an eighth too much', () => 
   }
 })
 
-test('a set has every hash that was added, and 0 as well', () => {
-  fc.assert(
+test('a set has every hash that was added, and 0 as well', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }), { maxLength: 3000 }), hashes => {
       const set = new HashSet()
       for (const hash of hashes) set.add(hash)
@@ -215,7 +215,7 @@ test('a hash is of the bytes alone, wherever they stand, and hardly two paths sh
   expect(seen.size).toBeGreaterThan(99_980)
 })
 
-test('the checksum is the one that RFC 1950 says, in one go or piece by piece', () => {
+test('the checksum is the one that RFC 1950 says, in one go or piece by piece', async () => {
   const naive = (bytes: Uint8Array) => {
     let low = 1
     let high = 0
@@ -229,7 +229,7 @@ test('the checksum is the one that RFC 1950 says, in one go or piece by piece', 
     fc.uint8Array({ maxLength: 500 }),
     fc.nat(20_000).map(length => new Uint8Array(length).fill(255)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.nat(), (all, cut) => {
       const at = cut % (all.length + 1)
       expect(adler32(all)).toBe(naive(all))

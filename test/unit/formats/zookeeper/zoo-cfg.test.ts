@@ -48,12 +48,12 @@ test('groups and weights belong to their servers', () => {
   ])
 })
 
-test('whatever stands before an empty line, the server behind it is found', () => {
+test('whatever stands before an empty line, the server behind it is found', async () => {
   const noise = fc.string({
     unit: fc.constantFrom('server.1', '=', ':', ';', '\\', '\\u', '\n', '\r', ' ', '#', '[', '2', '\u2028'),
     maxLength: 40,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(noise, text => {
       expect(parseZooCfgServers(parseZooCfg(`${text}\n\n\nserver.0=zk:1:2`))[0]).toMatchObject({
         id: 0,

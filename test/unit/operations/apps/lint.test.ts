@@ -521,12 +521,12 @@ test('a YAML file stays as it is where a correction would also change something 
   expect(fixed('app.yaml', shared.replace('*port', '80'))).toContain('PORT: &port "80"')
 })
 
-test('no definition, however odd, breaks a rule', () => {
+test('no definition, however odd, breaks a rule', async () => {
   const odd = fc.anything({ maxDepth: 2 })
   const names = Object.keys({ ...good, env: 1, fetch: 1, constraints: 1, containers: 1, apps: 1, upgradeStrategy: 1 })
   const definition = fc.dictionary(fc.constantFrom(...names), odd, { maxKeys: 8 })
 
-  fc.assert(
+  await fc.assert(
     fc.property(definition, value => {
       const text = JSON.stringify(value) ?? 'null'
       const seen = parseYamlWithLocations(text)

@@ -165,10 +165,10 @@ test.each([
   expect(rules).toContainEqual(expect.stringMatching(/^(not-as-written|unknown-field)$/))
 })
 
-test('any value in any place of a definition is judged, and left as it is', () => {
+test('any value in any place of a definition is judged, and left as it is', async () => {
   const line = fc.constantFrom(...accepted, ...refused)
 
-  fc.assert(
+  await fc.assert(
     fc.property(line, fc.nat(25), fc.jsonValue({ maxDepth: 2 }), ({ kind, sent }, place, odd) => {
       let at = 0
       const text = JSON.stringify(sent, (_, value) => (at++ === place ? odd : value))

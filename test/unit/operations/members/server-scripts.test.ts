@@ -186,14 +186,14 @@ describe('zoo.cfg', () => {
     })
   })
 
-  test('in any file, the server reads the changed keys as wanted, and all others as before', () => {
+  test('in any file, the server reads the changed keys as wanted, and all others as before', async () => {
     const line = fc.tuple(
       fc.constantFrom('a=', ' a ', 'a:', 'ab=', 'b = ', 'a\\ b=', 'c=', '#a=', ' !'),
       fc.constantFrom('', '1', 'a=2'),
       fc.constantFrom('', '', '\\', '\\\\', '\\\\\\'),
       fc.constantFrom('\n', '\r\n', '\n\n', ''),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 6 }), lines => {
         const text = lines.flat().join('')
         const expected = new Map(parseZooCfg(text)).set('a', 'new')

@@ -44,7 +44,7 @@ test('too many files are refused', async () => {
 
 test('no name leads out of the listed folders', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.oneof(fc.constantFrom('..', '.', '', 'a'), fc.string({ maxLength: 4 })), { maxLength: 6 }),
       async names => {
         for (const { path } of (await read({ name: [pki, ...names, 'file'].join('/') })).files)

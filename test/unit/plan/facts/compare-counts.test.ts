@@ -66,10 +66,10 @@ test('observers and members that are down make no majority', () => {
   })
 })
 
-test('members that lag behind each other in any way never disagree', () => {
+test('members that lag behind each other in any way never disagree', async () => {
   const history = fc.array(fc.nat(50), { minLength: 4, maxLength: 4 })
   const positions = fc.array(fc.array(fc.nat(3), { minLength: 3, maxLength: 3 }), { minLength: 1, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(history, positions, (counts, rounds) => {
       const seen = rounds.map(ats => round(...ats.map(at => [counts[at] ?? 0, zxid + BigInt(at)] as const)))
       expect(hasDivergedMembers(compareZnodeCounts(seen, voters))).toBe(false)

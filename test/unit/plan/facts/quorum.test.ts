@@ -22,9 +22,9 @@ test.each([
   expect(containsQuorum(toVoters(...groups), [...names])).toBe(isQuorum)
 })
 
-test('the number of tolerable failures is one below that of the smallest set that ends the quorum', () => {
+test('the number of tolerable failures is one below that of the smallest set that ends the quorum', async () => {
   const weights = fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(weights, { minLength: 1, maxLength: 3 }), groups => {
       const voters = toVoters(...groups)
       const subsets = Array.from({ length: 2 ** voters.length }, (_, bits) =>

@@ -22,9 +22,9 @@ test('who leads nothing goes first, then ZooKeeper, Marathon, Mesos, and a heavi
   expect(ranked.map(({ name }) => name)).toEqual(['m5', 'm4', 'm3', 'm1', 'm2'])
 })
 
-test('whatever the order of asking, the order of going is the same, and nobody is lost', () => {
-  fc.assert(
-    fc.property(masters, fc.infiniteStream(fc.nat()), (some, luck) => {
+test('whatever the order of asking, the order of going is the same, and nobody is lost', async () => {
+  await fc.assert(
+    fc.property(masters, fc.iterator(fc.nat(), { minLength: Infinity }), (some, luck) => {
       const shuffled = some.map(master => ({ master, at: luck.next().value })).toSorted((a, b) => a.at - b.at)
 
       const ranked = sortLeadersLast(shuffled.map(({ master }) => master))

@@ -99,8 +99,8 @@ test('where the store could not be asked and this host remembers no backup, noth
     ).toEqual([])
 })
 
-test('any name of a cluster makes lines of the format', () => {
-  fc.assert(
+test('any name of a cluster makes lines of the format', async () => {
+  await fc.assert(
     fc.property(fc.string(), name => {
       expect(Object.keys(samples(formatBackupMetrics({ ...failed, cluster: { name, id: '1' } }, good)))).toHaveLength(
         12,

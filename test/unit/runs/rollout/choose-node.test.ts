@@ -39,7 +39,7 @@ describe('masters', () => {
   test('whoever leads what: who leads Mesos never goes while another one waits, who leads nothing goes first', async () => {
     const some = fc.subarray(['m1', 'm2', 'm3'], { minLength: 1 })
     await fc.assert(
-      fc.asyncProperty(master, master, master, some, async (zookeeper, marathon, mesos, waiting) => {
+      fc.property(master, master, master, some, async (zookeeper, marathon, mesos, waiting) => {
         const fake = fakeContext({ agents: 0 })
         fake.leaders({ zookeeper, marathon, mesos })
         const weight = (name: string) =>

@@ -12,7 +12,7 @@ import { scratch } from '../../../../utils/scratch.ts'
 import { type GeneratedConfig, generateConfigs } from './generated-configs.ts'
 import { dumpSshConfig, expandWithSsh, routeWithSsh, type SshDump, SshRefusal, withTestHome } from './real-ssh.ts'
 
-const configs = generateConfigs(Number(process.env.SSH_CONFIGS ?? 100))
+const configs = await generateConfigs(Number(process.env.SSH_CONFIGS ?? 100))
 
 function writeHome({ files }: GeneratedConfig): string {
   const home = scratch()

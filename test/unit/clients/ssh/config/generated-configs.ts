@@ -148,5 +148,5 @@ const generatedConfig: fc.Arbitrary<GeneratedConfig> = fc.record({
   }),
 })
 
-export const generateConfigs = (count: number): readonly GeneratedConfig[] =>
-  fc.sample(generatedConfig, { numRuns: count, unbiased: true })
+export const generateConfigs = (count: number): Promise<readonly GeneratedConfig[]> =>
+  fc.sample(fc.noBias(generatedConfig), { numRuns: count })

@@ -167,9 +167,9 @@ test('jump hosts are read in all of ssh’s notations', () => {
   expect(() => parseJumpHost('me@bastion:99999')).toThrow('is not a port')
 })
 
-test('any argument is read back from its quoted form, and no text makes the parser throw', () => {
+test('any argument is read back from its quoted form, and no text makes the parser throw', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a =#"\'\\\t') })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1 }), text, (args, noise) => {
       const quoted = args.map(arg => `"${arg.replaceAll(/["\\]/g, '\\$&')}"`)
       expect(parseSshConfig(`Keyword ${quoted.join(' ')}\n${noise}`)[0]?.args).toEqual(args)
@@ -177,9 +177,9 @@ test('any argument is read back from its quoted form, and no text makes the pars
   )
 })
 
-test('a pattern matches what its regular expression matches, and never backtracks', () => {
+test('a pattern matches what its regular expression matches, and never backtracks', async () => {
   const of = (characters: string) => fc.string({ unit: fc.constantFrom(...characters), maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(of('ab*?'), of('ab'), (pattern, name) => {
       const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`)
       expect(matchesSshPatterns([pattern], name)).toBe(expression.test(name))

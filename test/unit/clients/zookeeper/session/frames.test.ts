@@ -15,8 +15,8 @@ const framed = (body: Uint8Array): Buffer => {
   return Buffer.concat([head, body])
 }
 
-test('frames come out whole and in order, however the bytes were cut', () => {
-  fc.assert(
+test('frames come out whole and in order, however the bytes were cut', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(60)), (bodies, cuts) => {
       const wire = Buffer.concat(bodies.map(framed))
       const frames = new FrameSplitter()

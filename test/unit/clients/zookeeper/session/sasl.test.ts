@@ -22,9 +22,9 @@ test('the example of RFC 2831', () => {
   expect(answer?.rspauth).toBe('ea40f60335c427b5527b84dbabcdfffd')
 })
 
-test('no user name and no nonce adds a directive of its own', () => {
+test('no user name and no nonce adds a directive of its own', async () => {
   const text = fc.string({ unit: fc.constantFrom('"', '\\', ',', '=', 'a', ' '), minLength: 1 })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (user, nonce) => {
       const asked = Buffer.from(`nonce=${JSON.stringify(nonce)},algorithm=md5-sess`)
       const answer = answerDigestChallenge(asked, { ...credentials, user }, { uri: 'u', cnonce: 'c' })
@@ -34,8 +34,8 @@ test('no user name and no nonce adds a directive of its own', () => {
   )
 })
 
-test('random bytes are no challenge', () => {
-  fc.assert(
+test('random bytes are no challenge', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), bytes => {
       expect(answerDigestChallenge(Buffer.from(bytes), credentials, { uri: 'u', cnonce: 'c' })).toBeUndefined()
     }),

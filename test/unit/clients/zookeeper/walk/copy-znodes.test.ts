@@ -48,7 +48,7 @@ describe(name, unless(why), () => {
 
   test('a quiet tree is copied exactly, in the very lines that its files give', async () => {
     const pipe = await server.pipe(user)
-    const [znodes = []] = fc.sample(trees(`/quiet${tops++}`, [open, mine]), { numRuns: 1, seed: 7 })
+    const [znodes = []] = await fc.sample(trees(`/quiet${tops++}`, [open, mine]), { numRuns: 1, seed: 7 })
     await restored(pipe, wantedOf(znodes, znodes[0]?.path ?? ''), overwrite)
 
     const copy = await reread(pipe)

@@ -68,8 +68,8 @@ describe('beside PyYAML', unless(notInstalled(['/usr/bin/python3', '/usr/lib/pyt
     }
   })
 
-  test('generated files have the same values, or both refuse them', () => {
-    const files = generateConfigFiles(Number(process.env.CONFIG_FILES ?? 400))
+  test('generated files have the same values, or both refuse them', async () => {
+    const files = await generateConfigFiles(Number(process.env.CONFIG_FILES ?? 400))
     const results = installWithPyYaml(files)
 
     for (const [at, file] of files.entries()) expectAgreement(file, results[at])

@@ -121,5 +121,7 @@ class Writer {
   }
 }
 
-export const generateConfigFiles = (count: number): readonly string[] =>
-  fc.sample(fc.infiniteStream(fc.noBias(fc.nat())), count).map(choices => new Writer(choices[Symbol.iterator]()).file())
+export async function generateConfigFiles(count: number): Promise<readonly string[]> {
+  const choicesOfFiles = await fc.sample(fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity }), { numRuns: count })
+  return choicesOfFiles.map(choices => new Writer(choices).file())
+}

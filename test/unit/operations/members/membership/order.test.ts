@@ -70,7 +70,7 @@ const scenarios = fc.record({
   ranks: fc.array(fc.nat(), { minLength: 8, maxLength: 8 }),
 })
 
-test('in every state of every plan, any two quorums overlap, and each has every committed write', () => {
+test('in every state of every plan, any two quorums overlap, and each has every committed write', async () => {
   const played = new Set<string>()
   const property = fc.property(scenarios, ({ members, joiners, quorums, way, refills, ranks }) => {
     const limit = (given: Partial<ListedServer>) => ({
@@ -120,12 +120,12 @@ test('in every state of every plan, any two quorums overlap, and each has every 
     for (const { kind } of changes) played.add(`${quorums} ${way} ${kind}`)
   })
 
-  fc.assert(property, { numRuns: 600 })
+  await fc.assert(property, { numRuns: 600 })
 
   expect(played.size).toBe(27)
 }, 120_000)
 
-test('an edit by hand that passes is safe in whichever order the servers restart', () => {
+test('an edit by hand that passes is safe in whichever order the servers restart', async () => {
   const edits = fc.array(fc.record({ before: role, after: role, isEdited: rarely, leaves: rarely, rank: fc.nat() }), {
     minLength: 3,
     maxLength: 6,
@@ -157,7 +157,7 @@ test('an edit by hand that passes is safe in whichever order the servers restart
     verdicts.add('applied')
   })
 
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 
   expect(verdicts.size).toBe(2)
 }, 120_000)

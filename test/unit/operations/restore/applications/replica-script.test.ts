@@ -66,8 +66,8 @@ test.for([
   expect(() => parseKafkaReplicaReport(text)).toThrow(says)
 })
 
-test('a changed list is read, or refused in words', () => {
-  fc.assert(
+test('a changed list is read, or refused in words', async () => {
+  await fc.assert(
     fc.property(fc.nat(replicaList.length), fc.nat(40), fc.string(), (at, length, text) => {
       try {
         const reports = parseKafkaReplicaReport(replicaList.slice(0, at) + text + replicaList.slice(at + length))

@@ -149,6 +149,6 @@ test('an archive of DC/OS has no keys of the v2 API, and a key must not lead out
   )
 })
 
-test('any other JSON is no list of keys', () => {
-  fc.assert(fc.property(fc.json(), text => parseEtcdV2Keys(text) === undefined))
+test('any other JSON is no list of keys', async () => {
+  await fc.assert(fc.property(fc.json(), text => parseEtcdV2Keys(text) === undefined))
 })

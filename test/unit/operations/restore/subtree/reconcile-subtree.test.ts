@@ -118,7 +118,7 @@ describe(name, unless(why), () => {
     const acls = [open, [mine], [mine, { perms: 1, scheme: 'world', id: 'anyone' }], [{ ...mine, perms: 17 }]]
 
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constant(0).chain(() => trees(freshTop(), acls)),
         async znodes => {
           const top = znodes[0]?.path ?? ''

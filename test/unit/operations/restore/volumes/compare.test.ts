@@ -216,9 +216,9 @@ test('the walk through ZooKeeper reaches every znode that is read, and no old ve
   expect(['/marathon/state/apps', '/marathon/state/group/2/root/1970'].filter(mayLeadToSchedulerZnode)).toEqual([])
 })
 
-test('whatever a znode holds, it is read without an error, and fits into a plan', () => {
+test('whatever a znode holds, it is read without an error, and fits into a plan', async () => {
   const paths = readZnodes(everyKind).map(({ path }) => path)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...paths),
       fc.nat(),
