@@ -1,6 +1,6 @@
 // Asks the compiler for the types of the fields in a JSON answer.
 import { join } from 'node:path'
-import { API, type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/unstable/sync'
+import { API, type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/sync'
 import { root } from '../pages.ts'
 
 /** A command's file, or a file and a function of it. */
@@ -12,7 +12,7 @@ export type DescribeField = (source: AnswerSource, path: string) => readonly str
 export function withJsonTypes<T>(work: (describeField: DescribeField) => T): T {
   const api = new API({ cwd: root })
   try {
-    const [project] = api.updateSnapshot({ openProjects: [join(root, 'tsconfig.source.json')] }).getProjects()
+    const [project] = api.createSnapshot({ openProjects: [join(root, 'tsconfig.source.json')] }).getProjects()
     if (!project) throw new Error(`${root} has no tsconfig.source.json`)
     const { program, checker } = project
     const findAnswer = ([path, functionName]: AnswerSource): readonly Type[] => {
