@@ -28,6 +28,8 @@ test('a reinstallation does not finish while an app that it has moved lacks an i
 
 test('an app that is scaled down between its move and the drain is moved again', () => expectNoFailure(227, 227))
 
+test('a resume that repeats the order to end an earlier boot stops nothing', () => expectNoFailure(2307, 2307))
+
 test('`atMost: auto` drains a second agent of a nearly full cluster only if the others have room', async () => {
   expect(await expectNoFailure(7, 7)).toContain('is drained beside another')
 })

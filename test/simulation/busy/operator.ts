@@ -1,6 +1,7 @@
 // The operator interrupts now and then. After a pause she types the suggested override, repairs, or just resumes.
 import { Random } from '../upgrades/random.ts'
 import { patchCommand, scriptUrl } from '../upgrades/scenario.ts'
+import { isStaleReboot } from '../upgrades/scripts.ts'
 import { type Interruption, type Screen, type } from '../upgrades/terminal.ts'
 import { nowInSeconds, passTime } from '../upgrades/virtual-time.ts'
 import { Oracle, type Violation } from './oracle.ts'
@@ -31,7 +32,8 @@ export class Operator {
       const { onStart } = steps
       steps.onStart = (step, unit) => {
         // An agent runs on while it is patched.
-        if (role === 'master' || !step.script.includes(patchCommand)) this.#oracle?.onStop(machine, 'script')
+        const stops = (role === 'master' || !step.script.includes(patchCommand)) && !isStaleReboot(machine, step)
+        if (stops) this.#oracle?.onStop(machine, 'script')
         onStart?.(step, unit)
       }
     }

@@ -10,11 +10,14 @@ import { after } from './virtual-time.ts'
 /** Yields the seconds that pass, and returns the exit code. */
 type Script = Generator<number, number>
 
+/** The order to end a boot that has ended does nothing. */
+export const isStaleReboot = ({ node }: Machine, { script }: FakeStep): boolean =>
+  script.includes('systemctl reboot') && !script.includes(node.bootId)
+
 export function startScript(simulation: Simulation, machine: Machine, step: FakeStep, unit: string): void {
   const { trace } = simulation
   trace.log(`${machine.name}: starts ${unit}`)
-  // The order to end a boot that has ended does nothing.
-  if (step.script.includes('systemctl reboot') && !step.script.includes(machine.node.bootId)) {
+  if (isStaleReboot(machine, step)) {
     step.state = 'ended'
     return
   }
