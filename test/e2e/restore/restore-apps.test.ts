@@ -131,7 +131,7 @@ describe('apps and jobs from a backup', unless(why), () => {
     expect(apps.get('/shop/web')?.version).toBe(version)
     expect([...apps.keys()].toSorted()).toEqual(['/shop/queue', '/shop/web'])
     const finished = all(await operator.journalOf(), 'step-finished').map(({ part }) => part)
-    expect(finished).toEqual(['apps/shop/web', 'surplus/other/new', 'empty-groups/other'])
+    expect(finished).toEqual(['way-back/take', 'apps/shop/web', 'surplus/other/new', 'empty-groups/other'])
   })
 
   test('jobs come back with their schedules; a job that somebody made since goes with mirror', async () => {
