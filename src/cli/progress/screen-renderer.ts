@@ -77,11 +77,7 @@ export function createScreenRenderer(
     if (hasBegunDrawing || !tracker || displayState !== 'drawn') return
     hasBegunDrawing = true
     process.once('exit', showCursor)
-    try {
-      liveScreen.render()
-    } catch (error) {
-      drawLines(error)
-    }
+    liveScreen.render()
   }
 
   return {
