@@ -119,7 +119,7 @@ describe('for any backups and any rules', () => {
     zone: fc.constantFrom('UTC', 'Europe/Berlin', 'Pacific/Kiritimati', 'America/Caracas'),
   })
 
-  test('kept is the union of what each rule keeps by itself', async () => {
+  test('a backup is kept exactly if at least one rule keeps it', async () => {
     await fc.assert(
       fc.property(candidates, anyRules, (all, by) => {
         const names: readonly (keyof Keep)[] = ['last', 'within', 'hourly', 'daily', 'weekly', 'monthly', 'yearly']
