@@ -75,9 +75,16 @@ interface FlagProblem {
   readonly variable: string
 }
 
+interface SurveyGaps {
+  /** Nodes and services that are down, which other checks report. */
+  readonly down: readonly string[]
+  /** Tests that could not run on nodes that are up. */
+  readonly untried: readonly string[]
+}
+
 /** Returns notes on what the survey could not find out about these masters and the agents. */
-export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): readonly string[] {
-  const { agents, connections, reports, errors, note: surveyNote } = survey
+export function findSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): SurveyGaps {
+  const { agents, connections, reports, errors } = survey
   const formatGapNote = (notePrefix: string, affectedNodeNames: readonly NodeName[]) =>
     affectedNodeNames.length > 0 ? [`${notePrefix} ${formatShortList([...new Set(affectedNodeNames)])}`] : []
   const unprobedLinks = connections.filter(link => reports.get(link.source)?.network.getOutcome(link) === undefined)
@@ -87,21 +94,22 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
   const mastersWithoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
     flagsError && mastersWithReport.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
   )
-  return [
-    ...formatGapNote('no answer from', nodesWithErrors),
-    ...formatGapNote('ports not tried from', unprobedSourceNodes),
-    ...scope.services.flatMap(service => {
-      const mastersRunningIt = mastersWithReport.filter(node => isRunning(survey, node, service))
-      const mastersWithServiceDown = mastersWithReport.filter(node => !mastersRunningIt.includes(node))
-      const uncheckedNodes = mastersRunningIt.filter(node => inspectFolders(survey, node, service).includes('unknown'))
-      return [
-        ...formatGapNote(`${serviceNames[service]} is down on`, mastersWithServiceDown),
-        ...formatGapNote(`folders of ${serviceNames[service]} not checked on`, uncheckedNodes),
-      ]
-    }),
-    ...formatGapNote('flags not read on', mastersWithoutFlags),
-    ...(surveyNote === undefined ? [] : [surveyNote]),
-  ]
+  const listDown = (service: ElectedService) => mastersWithReport.filter(node => !isRunning(survey, node, service))
+  const listUnchecked = (service: ElectedService) =>
+    listRunning(survey, scope, service).filter(node => inspectFolders(survey, node, service).includes('unknown'))
+  return {
+    down: [
+      ...formatGapNote('no answer from', nodesWithErrors),
+      ...scope.services.flatMap(service => formatGapNote(`${serviceNames[service]} is down on`, listDown(service))),
+    ],
+    untried: [
+      ...formatGapNote('ports not tried from', unprobedSourceNodes),
+      ...scope.services.flatMap(service =>
+        formatGapNote(`folders of ${serviceNames[service]} not checked on`, listUnchecked(service)),
+      ),
+      ...formatGapNote('flags not read on', mastersWithoutFlags),
+    ],
+  }
 }
 
 const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScope, service: ElectedService) =>

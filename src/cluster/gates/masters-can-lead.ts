@@ -9,7 +9,7 @@ import { oncePerContext } from '../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../context/kind.ts'
 import { tryHandshakes } from '../discovery/election-handshakes.ts'
-import { type ElectionScope, findElectionProblems, isRunning, listSurveyGaps } from '../discovery/election-problems.ts'
+import { type ElectionScope, findElectionProblems, findSurveyGaps, isRunning } from '../discovery/election-problems.ts'
 import { type ElectionSurvey, listElectedServices, surveyElection } from '../discovery/election-survey.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
@@ -49,10 +49,11 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   if (services.length === 0) return { well: true, saw: `${stopping} is down already`, wanted: describeWanted(ctx) }
 
   const scope = { masters, services, restarting: stopping }
-  const { next: _, ...judged } = await judgeElection(ctx, survey, scope)
+  const { verdict: judged } = await judgeElection(ctx, survey, scope)
   if (!judged.well) return judged
-  const untried = survey.hasMesos ? listSurveyGaps({ ...survey, note: undefined }, scope) : []
-  const warnings = [judged.warning ?? [], untried.map(gap => `election not fully tried: ${gap}`)].flat()
+  const { down, untried } = findSurveyGaps(survey, scope)
+  const gaps = survey.hasMesos ? [...down, ...untried] : []
+  const warnings = [judged.warning ?? [], gaps.map(gap => `election not fully tried: ${gap}`)].flat()
   const verdict = { ...judged, ...(warnings.length > 0 && { warning: warnings.join('; ') }) }
   for (const masterName of masters) {
     const mayMesosHang = isRetry && masterName === stopping
@@ -63,15 +64,24 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   return verdict
 }
 
-/** Judges the masters that answer. `next` has the remedies of all problems. */
+interface ElectionJudgement {
+  readonly verdict: CheckVerdict
+  /** The remedies of all problems. */
+  readonly next?: readonly Suggestion[]
+  /** No problem was found, but some tests could not run. */
+  readonly isPartial?: boolean
+}
+
+/** Judges the masters that answer. */
 export async function judgeElection(
   ctx: ClusterContext,
   survey: ElectionSurvey,
   electionScope: ElectionScope,
-): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
+): Promise<ElectionJudgement> {
   const answeringMasters = electionScope.masters.filter(masterName => survey.reports.has(masterName))
   const [firstMaster = ''] = electionScope.masters
-  if (answeringMasters.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
+  if (answeringMasters.length === 0)
+    return { verdict: describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster)) }
   const wanted = describeWanted(ctx)
   const otherProblems = await findElectionProblems(ctx, survey, electionScope)
   const tls = otherProblems.length === 0 ? await tryHandshakes(ctx, survey, electionScope) : undefined
@@ -79,12 +89,15 @@ export async function judgeElection(
   const next = uniqueSuggestions(problems.flatMap(({ suggestion }) => suggestion ?? []))
   const [remedy] = next
   const problemText = problems.map(({ message }) => message).join('; ')
-  if (problems.length > 0) return { well: false, saw: problemText, wanted, ...(remedy && { remedy }), next }
+  if (problems.length > 0)
+    return { verdict: { well: false, saw: problemText, wanted, ...(remedy && { remedy }) }, next }
   const answeringAgents = survey.agents.filter(agentName => survey.reports.has(agentName))
   const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
-  const saw = [triedText, ...listSurveyGaps(survey, electionScope), ...(tls?.gaps ?? [])].join('; ')
+  const gaps = findSurveyGaps(survey, electionScope)
+  const untried = [...gaps.untried, ...(tls?.gaps ?? [])]
+  const saw = [triedText, gaps.down, untried, survey.note ?? []].flat().join('; ')
   const warning = tls?.warnings.join('; ')
-  return { well: true, saw, wanted, ...(warning && { warning }) }
+  return { verdict: { well: true, saw, wanted, ...(warning && { warning }) }, isPartial: untried.length > 0 }
 }
 
 /** Returns why a running Mesos master was not reached. One that answers, but wants a login, is only mentioned. */

@@ -22,14 +22,16 @@ const mastersCanLeadHealthCheck: HealthCheck = {
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ ctx, masters, getElection }) {
     const survey = await getElection()
-    const { next, warning, ...electionVerdict } = await judgeElection(ctx, survey, {
+    const { verdict, next, isPartial } = await judgeElection(ctx, survey, {
       masters,
       services: listElectedServices(ctx),
     })
+    const { warning, ...electionVerdict } = verdict
     if (warning)
       return { ...electionVerdict, well: false, severity: 'warning', saw: warning, remedy: renewCertificates }
     const silentAgents = survey.agents.filter(agent => survey.errors.has(agent))
-    return withAgentGaps({ ...electionVerdict, ...(next && { next }) }, { silentAgents }, 'error')
+    const finding = withAgentGaps({ ...electionVerdict, ...(next && { next }) }, { silentAgents }, 'error')
+    return finding.well && isPartial ? { ...finding, well: false, unknown: true, severity: 'note' } : finding
   },
 }
 

@@ -47,5 +47,5 @@ test.each([
   await logIn()
   const scope = { masters: ['zk1', 'zk2', 'zk3'], services: ['zookeeper'], restarting: 'zk1' } as const
 
-  expect(await judgeElection(ctx, await surveyElection(ctx), scope)).toMatchObject(verdict)
+  expect(await judgeElection(ctx, await surveyElection(ctx), scope)).toMatchObject({ verdict })
 })

@@ -87,11 +87,14 @@ describe('ports', () => {
     expect(await ask(fake, 'm1')).toMatchObject({ well: true })
   })
 
-  test("a bash that can't connect is no alarm", async () => {
+  test("a bash that can't connect is no alarm, and not healthy either", async () => {
     const fake = fakeContext({ agents: 1 })
     fake.node('a1').electionSays = ['bash: /dev/tcp/127.0.0.11/5050: No such file or directory']
 
     expect(await ask(fake)).toMatchObject({ well: true, saw: expect.stringContaining('ports not tried from a1') })
+    expect(await runHealthChecks(fake.ctx, selectHealthChecks('masters-can-lead', false))).toMatchObject([
+      { healthy: false, unknown: true, severity: 'note', saw: expect.stringContaining('ports not tried from a1') },
+    ])
   })
 })
 
