@@ -17,7 +17,7 @@ import {
   renameClusterSuggestion,
   suggestRemovingOtherSchedule,
 } from './owner.ts'
-import { getNextStarts, warnOfLeftOutStart } from './start-times.ts'
+import { assertNoStartLeftOut, getNextStarts } from './start-times.ts'
 import { chooseStateHome, warnOfNewKey, warnOfUntrustedKey } from './state-home.ts'
 
 interface SetUpFlags extends ScheduleFlags, ConfigFlag {
@@ -52,12 +52,11 @@ export async function setUpSchedule(
   const account = await lookUpAccount(flags.user, environment)
   const stateHome = await chooseStateHome(file.cluster.name, account, environment)
   const rendered = buildSchedule(flags, account, { clusterFile: file, configPath: path, root, environment }, stateHome)
+  assertNoStartLeftOut(rendered.schedule.facts, new Date())
   const keyVariables = { XDG_STATE_HOME: stateHome, DCOSCTL_SIGNING_KEY: environment.DCOSCTL_SIGNING_KEY }
   const signingKeyWarning =
     (await warnOfNewKey(keyVariables)) ?? (await warnOfUntrustedKey(file, keyVariables, environment))
   if (signingKeyWarning && !flags.plan) show(signingKeyWarning)
-  const skippedStartWarning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
-  if (skippedStartWarning) show(String(skippedStartWarning))
   const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(nextStart => nextStart.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
   if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))

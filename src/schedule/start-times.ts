@@ -1,6 +1,7 @@
 // When a schedule starts. In the night when the clocks go forward, cron makes up for a time that does not exist, and
 // systemd leaves it out (systemd/systemd#5595).
-import { type Suggestion, suggest } from '../base/text/suggestion.ts'
+import { refusedError } from '../base/errors.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { getNextCronRuns, getPreviousCronRuns, parseCron } from '../formats/cron-expression.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 
@@ -30,14 +31,20 @@ export const getNextStarts = (cronAndSystem: Timing, startCount: number, afterTi
 export const getPreviousStarts = (cronAndSystem: Timing, startCount: number, beforeTime: Date): readonly Date[] =>
   listStarts(getPreviousCronRuns, cronAndSystem, startCount, beforeTime)
 
-/** Returns a warning if systemd will leave out a start within a year. One of several a day is no loss. */
-export function warnOfLeftOutStart(cronAndSystem: Timing, now: Date): Suggestion | undefined {
+/**
+ * One of several starts a day is no loss.
+ * @throws DcosctlError REFUSED if systemd would leave out a day's only start within a year
+ */
+export function assertNoStartLeftOut(cronAndSystem: Timing, now: Date): void {
   const { hours, minutes } = parseCron(cronAndSystem.cron)
-  if (cronAndSystem.system === 'cron' || hours.values.length > 1) return undefined
+  if (cronAndSystem.system === 'cron' || hours.values.length > 1) return
   const yearAheadEpochMs = now.getTime() + 366 * 24 * 3600 * 1000
   const firstMinuteCronText = cronAndSystem.cron.replace(/^\S+/, String(minutes.values[0]))
   const skippedStart = getNextCronRuns({ text: firstMinuteCronText }, 366, now).find(isLeftOutBy(cronAndSystem))
-  if (!skippedStart || skippedStart.getTime() > yearAheadEpochMs) return undefined
+  if (!skippedStart || skippedStart.getTime() > yearAheadEpochMs) return
   const skippedDateText = skippedStart.toLocaleDateString('sv')
-  return suggest`Warning: the clocks skip this time on ${skippedDateText}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
+  throw refusedError(
+    `The clocks skip this time on ${skippedDateText}, so systemd would take no backup that night.`,
+    suggest`choose another hour, such as:  --cron '0 4 * * *'`,
+  )
 }

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { afterEach, expect, test, vi } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
 import { cronToOnCalendar } from '../../../src/schedule/files.ts'
-import { getNextStarts, getPreviousStarts, warnOfLeftOutStart } from '../../../src/schedule/start-times.ts'
+import { assertNoStartLeftOut, getNextStarts, getPreviousStarts } from '../../../src/schedule/start-times.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 
 afterEach(() => void vi.unstubAllEnvs())
@@ -50,9 +50,8 @@ test.each([
 ] as const)('in %s with %s, %s loses the night of %s', (zone, system, cron, day) => {
   vi.stubEnv('TZ', zone)
 
-  expect(
-    warnOfLeftOutStart({ cron, system }, new Date('2026-12-26'))
-      ?.toString()
-      .match(/\d{4}-\d\d-\d\d/)?.[0],
-  ).toBe(day)
+  const schedule = () => assertNoStartLeftOut({ cron, system }, new Date('2026-12-26'))
+
+  if (day) expect(schedule).toThrow(`The clocks skip this time on ${day}`)
+  else expect(schedule).not.toThrow()
 })
