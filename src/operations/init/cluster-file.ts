@@ -83,12 +83,20 @@ export async function writeNewPrivateFile(path: string, fileContent: string): Pr
   }
 }
 
-export const toClusterFileSshSection = (sshSettings: DiscoveredSshSettings): Partial<DiscoveredSshSettings> => ({
-  ...(sshSettings.user ? { user: sshSettings.user } : {}),
-  ...(sshSettings.jump ? { jump: sshSettings.jump } : {}),
-  ...(sshSettings.identities.length > 0 ? { identities: [...sshSettings.identities] } : {}),
-  ...(sshSettings.knownHosts.length > 0 ? { knownHosts: [...sshSettings.knownHosts] } : {}),
-})
+/** Returns the key `ssh` of the cluster file, unless it would be empty. */
+export function toClusterFileSshSection(
+  { user, jump, identities, knownHosts }: DiscoveredSshSettings,
+  isWithoutSudo = false,
+): { readonly ssh?: Partial<DiscoveredSshSettings> & { readonly sudo?: false } } {
+  const ssh = {
+    ...(user && { user }),
+    ...(jump && { jump }),
+    ...(identities.length > 0 && { identities: [...identities] }),
+    ...(knownHosts.length > 0 && { knownHosts: [...knownHosts] }),
+    ...(isWithoutSudo && { sudo: false as const }),
+  }
+  return Object.keys(ssh).length > 0 ? { ssh } : {}
+}
 
 const storeSuggestions = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
 # store: { directory: /srv/backups }
@@ -110,7 +118,7 @@ export const formatEnsembleClusterFile = (
     kind: 'zookeeper',
     cluster: { name: clusterName, id: clusterId },
     members,
-    ssh: { ...toClusterFileSshSection(access), ...(isWithoutSudo && { sudo: false }) },
+    ...toClusterFileSshSection(access, isWithoutSudo),
   }),
   trailingComments: [],
 })
@@ -137,7 +145,7 @@ export function formatDcosClusterFile(
       ...(address === jumpMasterAddress && { jump: 'none' }),
     })),
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
-    ssh: toClusterFileSshSection(access),
+    ...toClusterFileSshSection(access),
   })
   return { settingsYaml, trailingComments: [upgradeSuggestions] }
 }

@@ -157,10 +157,7 @@ async function discoverOverSsh(
   )
   if ('via' in discovery) {
     const { connect, via, access, isWithoutSudo, notes } = discovery
-    const viaSettings = {
-      via,
-      ...(access && { ssh: { ...toClusterFileSshSection(access), ...(isWithoutSudo && { sudo: false }) } }),
-    }
+    const viaSettings = { via, ...(access && toClusterFileSshSection(access, isWithoutSudo)) }
     const ensemble = await queryServersOfConnectionString(connect, zkSecurity, false, viaSettings)
     return setUpConnection(clusterFilePath, { ...ensemble, notes: [...ensemble.notes, ...notes] }, viaSettings)
   }
@@ -188,13 +185,13 @@ function setUpConnection(
 }
 
 function setUpEnsemble(clusterFilePath: string, ensemble: DiscoveredEnsemble) {
-  const { members, access } = ensemble
+  const { members, access, isWithoutSudo } = ensemble
   const clusterId = randomUUID()
   return {
     text: `Created ${clusterFilePath}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
     json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId, members },
     formatClusterFile: (clusterName?: string) => formatEnsembleClusterFile(ensemble, clusterId, clusterName),
-    serverSettings: { members, ssh: toClusterFileSshSection(access) },
+    serverSettings: { members, ...toClusterFileSshSection(access, isWithoutSudo) },
     async findWarnings(store: StoreSetting | undefined) {
       const ofStore = store ? await describeEnsemblesInStore(await openStoreOfFlag(store), members).catch(() => []) : []
       return [ensemble.warning ?? [], ofStore].flat().flatMap(warning => wrapWithoutBreakingCommand(warning))

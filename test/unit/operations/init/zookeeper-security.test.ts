@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { fetchZookeeperState, ZookeeperUnaskableError } from '../../../../src/cluster/discovery/zookeeper-server.ts'
 import { formatEnsembleClusterFile, writeClusterFile } from '../../../../src/operations/init/cluster-file.ts'
@@ -107,4 +108,15 @@ describe('the port', () => {
 
     expect(next).toEqual([expect.stringMatching(remedy)])
   })
+})
+
+test.each([
+  [false, undefined],
+  [true, { sudo: false }],
+])('without sudo: %s, the ssh section is %o', async (isWithoutSudo, ssh) => {
+  const found = await serverWith('clientPort=2181').discover(false)
+
+  const parts = formatEnsembleClusterFile({ ...found, isWithoutSudo }, '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0')
+
+  expect(parse(parts.settingsYaml).ssh).toEqual(ssh)
 })
