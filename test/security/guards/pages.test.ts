@@ -12,10 +12,10 @@ test('a page loses what a support archive loses', () => {
   expect(withoutSecrets(text, ['<s3cr&t>'])).toBe('<p>curl https://***@example.org --token ***</p><p>it said ***</p>')
 })
 
-test('a page that is written again keeps its mode', async () => {
+test('a new page is private, and one that is written again keeps its mode', async () => {
   const path = join(scratch(), 'status.html')
   await writeHtmlFile(path, 'first')
-  expect(statSync(path).mode & 0o777).toBe(0o644)
+  expect(statSync(path).mode & 0o777).toBe(0o600)
 
   chmodSync(path, 0o640)
   await writeHtmlFile(path, 'second')

@@ -233,6 +233,14 @@ export const trustMutations: readonly Mutation[] = [
     tests: ['test/security/guards/secrets.test.ts'],
   },
   {
+    name: 'secrets/page-mode',
+    rule: 'Only you can read a new page.',
+    file: 'src/base/files/html-file.ts',
+    find: '0o600',
+    replace: '0o644',
+    tests: ['test/security/guards/pages.test.ts'],
+  },
+  {
     name: 'secrets/export-mode',
     rule: 'Only you can read exported apps.',
     file: 'src/operations/apps/export.ts',
