@@ -1,5 +1,6 @@
 // @module-tag extended
 // Open connections between members outlive a change of their stores. Only a new handshake shows it.
+import { appendFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
@@ -46,6 +47,7 @@ describe('TLS between the members', unless(labUnavailable({ s3: false })), () =>
     // A server reads its stores at its first connection.
     await ensemble.untilServing()
     operator = await site.operatorFor('zk1')
+    appendFileSync(operator.configPath, '\nupgrade: { trialStart: if-possible }\n')
   })
   afterAll(() => site?.close())
 

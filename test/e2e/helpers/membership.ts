@@ -1,7 +1,7 @@
 // An ensemble whose members change while a client counts its writes.
 
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished } from 'vitest'
 import { parseMembers } from '../../../src/cluster/config/edit-members.ts'
 import { listSteps } from '../../../src/plan/types.ts'
@@ -51,6 +51,7 @@ export async function openMembershipScene(
   )
   const counterHost = `zk${hostCount}`
   const [operator, counter] = await Promise.all([site.operatorFor('zk1'), startCounter(ensemble, counterHost, names)])
+  if (!hasTrials) appendFileSync(operator.configPath, '\nupgrade: { trialStart: if-possible }\n')
   /** `@zk4` is that host's address. */
   const toArguments = (line: string, ...more: readonly string[]) => [
     ...line.replaceAll(/\B@(\w+)/g, (_, name) => lab.node(name).address).split(' '),
