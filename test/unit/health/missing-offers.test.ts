@@ -11,7 +11,7 @@ const roles = readFileSync(new URL('../../fixtures/mesos/recorded/allocator/quot
 const why = '/billing gets no offers: the role slave_public uses 0.4 CPUs of its quota of 0.1'
 
 function withQuotaUsedUp(isDelayed: boolean): ClusterContext {
-  const fake = fakeContext({ agents: 1 })
+  const fake = fakeContext({ agents: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const app = { id: '/billing', role: 'slave_public', cpus: 0.1, instances: 2, tasksRunning: 0, tasksUnhealthy: 0 }
   fake.marathon.apps.push(app)
   Object.assign(fake.marathon, { queue: [{ app, since: '2020-01-01T00:00:00Z', delay: { overdue: !isDelayed } }] })

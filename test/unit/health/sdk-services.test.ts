@@ -26,7 +26,7 @@ interface Situation {
 function clusterWith(situation: Situation): ClusterContext {
   const { pods = 'ready ready ready', deploy = 'deploy-complete', recovery = 'recovery-empty' } = situation
   const { minutesSincePodChanged = 600, minutesSinceSettings = 600, schedulers = 1 } = situation
-  const fake = fakeContext({ agents: 3 })
+  const fake = fakeContext({ agents: 3, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const tasks = pods.split(' ').flatMap((pod, index): FakeTask[] => {
     const state = { failed: 'TASK_FAILED', killed: 'TASK_KILLED' }[pod] ?? 'TASK_RUNNING'
     const check_status = { type: 'COMMAND', command: { exit_code: pod === 'ready' ? 0 : 1 } }

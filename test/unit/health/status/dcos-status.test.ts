@@ -353,7 +353,7 @@ test('a command that is wider than the page stays on one line, so that it can be
 })
 
 test('it says since when an agent is drained', async () => {
-  const fake = fakeContext({ store: createDirectoryStore(scratch()) })
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
   Object.assign(fake.agent('a1'), {
     drain: 'DRAINED',
     placement: { estimated_drain_start_time_seconds: 1795191176.97 },
@@ -362,7 +362,10 @@ test('it says since when an agent is drained', async () => {
 })
 
 test('it names an agent whose detect_ip prints a wrong address, and what to type', async () => {
-  const { ctx, node, agent } = fakeContext({ store: createDirectoryStore(scratch()) })
+  const { ctx, node, agent } = fakeContext({
+    store: createDirectoryStore(scratch()),
+    file: { zookeeper: { sessionTimeout: '0.2s' } },
+  })
   agent('a1').active = false
   const { host: right, address } = node('a1')
   const misreporting: typeof right = {
