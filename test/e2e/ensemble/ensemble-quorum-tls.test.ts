@@ -68,7 +68,8 @@ describe('TLS between the members', unless(labUnavailable({ s3: false })), () =>
     await onNode(site.lab, 'zk2', `chmod +x ${keytool}`)
 
     expect(stdout).toContain("keytool could not read the certificate's expiry date on zk2")
-    expect(exit).toBe(0)
+    expect(JSON.parse(stdout).checks).toMatchObject([{ healthy: false, unknown: true, severity: 'note' }])
+    expect(exit).toBe(3)
   })
 
   test.each([
