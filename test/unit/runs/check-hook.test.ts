@@ -107,7 +107,7 @@ test('a hook of the plan that has lost its command does not pass', async () => {
 
 test('the plan names its program, and --plan does not run it', async () => {
   const ran = join(scratch(), 'ran')
-  const { ctx } = fakeContext({ file: { hooks: { check: `touch ${ran}` } } })
+  const { ctx } = fakeContext({ file: { hooks: { check: `touch ${ran}` }, zookeeper: { sessionTimeout: '0.2s' } } })
   const flags = { names: ['a1'], reboot: 'never', command: 'true', keepsTasks: true, reason: 'test' } as const
   const plan = await getRolloutStrategy(ctx).planMaintenance(ctx, flags)
 
