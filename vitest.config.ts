@@ -10,7 +10,8 @@ import { hangLimitMs } from './test/utils/hang-limit.ts'
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cache/compiled')
 
 /** A fresh clone has no durations, so vitest starts the largest files first. These are small, and take minutes. */
-const longFiles = /\/(released|simulation)\.test\.ts$/
+const longFiles =
+  /\/(released|simulation|whole-restore|member-files|lost-files|trial-data|guarantees|ensemble-next-start|smoke|recover)\.test\.ts$/
 
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
