@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { rebuildAndVerifyZookeeperTree } from '../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../src/formats/zookeeper/open-files.ts'
+import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { fenced, page } from '../../repo/manual/pages.ts'
 import { znodeLines } from '../../unit/formats/zookeeper/printed.ts'
@@ -144,7 +145,9 @@ describe('restore by hand', unless(why), () => {
         'rm -rf /var/lib/dcos/exhibitor/zookeeper/snapshot/version-2 /var/lib/dcos/exhibitor/zookeeper/transactions/version-2',
       )
     for (const master of masters) await onNode(lab, master, 'systemctl start dcos-exhibitor')
-    await untilWell(operator)
+    const isOnlyLossLeft = async () =>
+      (await operator.dcosctl(['check'])).stderr.includes('failed on lab: znodes-lost, apps-lost, jobs-lost.')
+    await until('check finds nothing but the loss', 90, isOnlyLossLeft, 500)
     const lost = await znodesOn('m1')
     const addresses = masters.map(master => lab.node(master).address).join(' ')
     const script = restoring.replace(/^masters='.*'/m, `masters='${addresses}'`)
