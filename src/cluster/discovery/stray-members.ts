@@ -10,21 +10,17 @@ type StrayContext = Pick<ClusterContext, 'cache' | 'file' | 'setupAtLogin' | 'ch
 const getSeenStrays = oncePerContext(() => new Set<NodeName>())
 
 /** While a run grows an ensemble from one server, or shrinks it to one, that server is alone on purpose. */
-const mustHavePeers = ({ file, changingMembers }: StrayContext): boolean =>
+export const mustHavePeers = ({ file, changingMembers }: StrayContext): boolean =>
   file.masters.length > 1 && !changingMembers?.size
 
 /** Goes by the server's settings at the login, and by its last answer. */
 export const isStray = (ctx: StrayContext, node: NodeName): boolean =>
   mustHavePeers(ctx) && (getSeenStrays(ctx).has(node) || lacksPeers(ctx.setupAtLogin?.get(node), ctx.file.members))
 
-/** Records a server's answer. With `standaloneEnabled=false`, one that lists only itself calls itself the leader. */
-export function noteWhetherStray(ctx: StrayContext, node: NodeName, state: ZookeeperServerState): ZookeeperServerState {
-  getSeenStrays(ctx).delete(node)
-  const leadsOnlyItself =
-    state.mode === 'leader' && isStray(ctx, node) && ctx.setupAtLogin?.get(node)?.servers.length === 1
-  if (state.mode !== 'standalone' && !leadsOnlyItself) return state
-  getSeenStrays(ctx).add(node)
-  return { ...state, mode: 'standalone' }
+/** Records the mode in which a server has answered. */
+export function noteWhetherStray(ctx: StrayContext, node: NodeName, { mode }: ZookeeperServerState): void {
+  if (mode === 'standalone') getSeenStrays(ctx).add(node)
+  else getSeenStrays(ctx).delete(node)
 }
 
 export const describeStray = (node: NodeName): string => `ZooKeeper on ${node} runs standalone, apart from the others`

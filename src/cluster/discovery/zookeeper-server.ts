@@ -21,6 +21,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
+import { leadsOnlyItself } from './lone-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
 import { describeStray, isStray, noteWhetherStray } from './stray-members.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
@@ -69,7 +70,12 @@ export const fetchZookeeperStateEvenIfReadOnly = (
   node: NodeName,
 ): Promise<ZookeeperServerState> =>
   sendSrvr(ctx, node).then(
-    state => noteWhetherStray(ctx, node, state),
+    async answer => {
+      const isAlone = await leadsOnlyItself(ctx, node, answer, () => sendSrvr(ctx, node))
+      const state = isAlone ? ({ ...answer, mode: 'standalone' } as const) : answer
+      noteWhetherStray(ctx, node, state)
+      return state
+    },
     async (error: unknown) => {
       const hiddenLeaderState = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
       if (hiddenLeaderState) return hiddenLeaderState

@@ -85,3 +85,5 @@ export function normalizeHost(rawHost: string): string {
 export const isWildcardAddress = (host: string): boolean => /^(0\.0\.0\.0|\[?[0:]+\]?)$/.test(host)
 
 export const isLoopbackHost = (host: string): boolean => host === 'localhost' || host === '127.0.0.1'
+
+export const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)

@@ -127,8 +127,8 @@ export async function discoverEnsemble(
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
   for (const note of describePlainMesos(allServers.map(server => [server.hostname, server]))) log(note)
-  const standalone = members.find(({ id }) => id === undefined)
-  const warning = standalone && (await describeFormerMembership(host, as, standalone))
+  const onlyMember = members.length === 1 ? members[0] : undefined
+  const warning = onlyMember && (await describeFormerMembership(host, as, onlyMember))
   return { members, access: hostPool.access, isWithoutSudo, warning }
 }
 

@@ -16,13 +16,17 @@ const formerIdScript = '[ -e "$1/version-2/acceptedEpoch" ] && exec head -c 20 <
 export async function describeFormerMembership(
   host: Host,
   as: InspectionUser,
-  { name, runAs: user, config, dataDir, container }: EnsembleMember,
+  { name, id, runAs: user, config, dataDir, container }: EnsembleMember,
 ): Promise<string | undefined> {
+  const advice = `If ${config} has lost its server lines, clients may write to two trees. Then delete the new file, and run init with one of the other members.`
+  // The files of a server that lists only itself are those of any member. One that was always alone is the first.
+  if (id !== undefined)
+    return id > 1 ? `Warning: ${name} is server ${id}, but lists no other one. ${advice}` : undefined
   const runAs = as === 'root' ? { user: container ? 'root' : user } : as
   const options = { purpose: 'reading its id', runAs, args: [dataDir], timeoutMs: 30_000 }
   const formerId = Number.parseInt((await host.run(formerIdScript, options)).stdout, 10)
   if (Number.isNaN(formerId)) return undefined
-  return `Warning: ${name} runs standalone, but its data has been that of member ${formerId} of an ensemble. If ${config} has lost its server lines, clients may write to two trees. Then delete the new file, and run init with one of the other members.`
+  return `Warning: ${name} runs standalone, but its data has been that of member ${formerId} of an ensemble. ${advice}`
 }
 
 /** A bucket may be shared with millions of other objects. */

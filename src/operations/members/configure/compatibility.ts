@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import { isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { getTickMs, isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/actions/member.ts'
 
 interface PeerRule {
@@ -12,7 +12,6 @@ interface PeerRule {
 }
 
 const isOn = (settings: ZooSettings, settingKey: string): boolean => isZooFlagOn(settings.get(settingKey))
-const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
 
 const peerRules: readonly PeerRule[] = [
   {
