@@ -26,6 +26,8 @@ export interface Risk {
 
 /** Let schedulers end the tasks that the restored data does not know. */
 export const endNewerTasksRisk = 'end-newer-tasks'
+/** Restore a path without the znodes that dcosctl may not read. */
+export const unreadableZnodesRisk = 'unreadable-znodes'
 export const appOutageRisk = 'app-outage'
 /** @param service the id of an app or pod, or the name of a framework */
 export const getAppOutageRisk = (service: string): string => `${appOutageRisk}:${service}`

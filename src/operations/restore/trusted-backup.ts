@@ -6,7 +6,14 @@ import { DcosctlError, mergeRefusals } from '../../base/errors.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
-import { appOutageRisk, endNewerTasksRisk, getAppOutageRisk, matchAcceptances, type Risk } from '../../plan/risks.ts'
+import {
+  appOutageRisk,
+  endNewerTasksRisk,
+  getAppOutageRisk,
+  matchAcceptances,
+  type Risk,
+  unreadableZnodesRisk,
+} from '../../plan/risks.ts'
 import { type Acceptance, type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import {
@@ -34,6 +41,7 @@ export const acceptableRisks = [
   taskLossRisk,
   otherClusterRisk,
   noWayBackRisk,
+  unreadableZnodesRisk,
   endNewerTasksRisk,
   appOutageRisk,
   getAppOutageRisk('NAME'),

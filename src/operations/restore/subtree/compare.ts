@@ -64,7 +64,7 @@ export interface SubtreeDiff extends PlannedCounters {
   }
   /** Ephemeral znodes at paths that the backup needs. Their clients must stop first. */
   readonly blockingEphemerals: readonly ByteString[]
-  /** Znodes that our credentials can't read. They are assumed to match the backup. */
+  /** Znodes that the restore might have to change, or change below, but that our credentials can't read. */
   readonly unreadable: readonly ByteString[]
   readonly liveTree: { readonly znodeCount: number; readonly sessionByEphemeralPath: ReadonlyMap<ByteString, bigint> }
 }
@@ -152,9 +152,10 @@ export class SubtreeComparer {
     if (hasSameAcl && hasAclOrigin(wanted, stat)) this.#confirmedAcls.add(JSON.stringify(wanted.acl))
     if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#maskedAclPaths.push(path)
-    else if (!hasSameAcl && this.#rule.mode !== 'merge')
-      this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    else if (!hasSameAcl && this.#rule.mode !== 'merge') {
+      if (!hasMaskedAclPasswordDigest(acl)) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+      else if (!hasAclOrigin(wanted, stat)) this.#maskedAclPaths.push(path)
+    }
     if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...liveState })
     if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(hasSameAcl || isAclOfUnfinishedRestore(acl))))
       this.#diffCount++
@@ -196,9 +197,21 @@ export class SubtreeComparer {
       skippedCounters,
       ...this.#removals(),
       blockingEphemerals: this.#blockingEphemerals,
-      unreadable: [...this.#maskedAclPaths, ...unreadablePathSet],
+      unreadable: [...this.#maskedAclPaths, ...this.#selectConcerned([...unreadablePathSet])],
       liveTree: { znodeCount: this.#liveZnodeCount, sessionByEphemeralPath: this.#sessionByPath },
     }
+  }
+
+  /** Leaves out the live znodes that this mode would keep, with all below them, whatever they hold. */
+  #selectConcerned(paths: readonly ByteString[]): readonly ByteString[] {
+    const { mode } = this.#rule
+    if (mode === 'mirror' || paths.length === 0) return paths
+    const { znodes } = this.#subtree
+    const parents = new Set(znodes.keys().map(getParentZnodePath))
+    return paths.filter(path => {
+      const wanted = znodes.get(path)
+      return wanted && (mode === 'overwrite' || wanted.isEdited || wanted.createdCount > 0 || parents.has(path))
+    })
   }
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'newestRemovedCzxid' | 'kept'> {

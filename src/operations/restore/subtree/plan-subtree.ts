@@ -36,7 +36,13 @@ import { describeAppRestore, planAppSelection, selectApp } from '../schedulers/s
 import { addVolumeNotes } from '../volumes/decide.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
-import { describeExceededQuotas, previewSubtreeRestore, readQuotas, refuseLargeZnodes } from './preview.ts'
+import {
+  describeExceededQuotas,
+  noteUnreadableZnodes,
+  previewSubtreeRestore,
+  readQuotas,
+  refuseLargeZnodes,
+} from './preview.ts'
 import { readBackedUpSubtree, StateNotInBackupError } from './read-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
@@ -168,6 +174,7 @@ export async function planSubtreeRestore(
       ...schedulers.notes,
       ...(hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison)] : []),
       ...(app ? describeAppRestore(app, difference) : previewNotes),
+      ...noteUnreadableZnodes(difference),
     ],
     accepted: [...accepted, ...applications.accepted],
     timeouts: getGateTimeouts(ctx.file),

@@ -16,6 +16,7 @@ import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { toLoss, znodeDeletionLoss } from '../../../plan/losses.ts'
 import { changeNote, lossNote, type Note, warningNote } from '../../../plan/notes.ts'
+import { riskNote, unreadableZnodesRisk } from '../../../plan/risks.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
@@ -67,6 +68,7 @@ function describeChanges({
   return omitFalse<Note>(
     `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
     isSubtreeDiffEmpty(subtreeDiff) &&
+      subtreeDiff.unreadable.length === 0 &&
       changeNote(
         restoresSettings ? 'Its znodes match the backup already.' : 'Nothing to do: it already matches the backup.',
       ),
@@ -81,7 +83,7 @@ function describeChanges({
 }
 
 function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
-  const { kept, blockingEphemerals: ephemeralsInTheWay, unreadable } = subtreeDiff
+  const { kept, blockingEphemerals: ephemeralsInTheWay } = subtreeDiff
   const { how: mode } = restore
   return omitFalse<Note>(
     kept.diffCount > 0 &&
@@ -98,14 +100,23 @@ function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): r
         `NOT restored, with everything below: ${formatPaths(ephemeralsInTheWay)}. A client has an ephemeral znode there; stop that client first.`,
         [toLoss('the omission of znodes that clients hold', ephemeralsInTheWay)],
       ),
-    unreadable.length > 0 &&
-      `Not readable, not changed: ${formatPaths(unreadable)}. Set zookeeper.auth or sasl in the cluster file to get access.`,
     desired.ephemerals.size > 0 &&
       `Not restored: ${formatCount(desired.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
     desired.members > 0 &&
       `Not restored: ${formatCount(desired.members, 'member')} of Mesos' replicated logs, because the masters write them themselves.`,
   )
 }
+
+export const noteUnreadableZnodes = ({ unreadable }: SubtreeDiff): readonly Note[] =>
+  omitFalse(
+    unreadable.length > 0 &&
+      riskNote({
+        name: unreadableZnodesRisk,
+        description: `NOT restored, because dcosctl may not read them or their ACLs: ${formatPaths(unreadable)}.`,
+        extent: toPaths(unreadable),
+        ways: ['set zookeeper.auth or zookeeper.sasl in the cluster file to a login that may change them'],
+      }),
+  )
 
 function clientWarnings({ subtreeDiff, warnings }: SubtreePreviewInput): readonly string[] {
   const { sessionByEphemeralPath } = subtreeDiff.liveTree

@@ -27,8 +27,10 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   const remainingDiffText = describeDiff({ ...difference, kept: { ...difference.kept, later } })
   if (remainingDiffText === undefined) {
     const { unreadable } = difference
-    const unreadableSuffix = unreadable.length > 0 ? `; ${unreadable.length} can't be seen with these credentials` : ''
-    return { well: true, saw: `${wanted.znodes.size} znodes compared${unreadableSuffix}`, wanted: expectedText }
+    const verdict = { well: true, saw: `${wanted.znodes.size} znodes compared`, wanted: expectedText } as const
+    if (unreadable.length === 0) return verdict
+    const warning = `not compared, because dcosctl may not read them: ${formatShortList(unreadable.map(znodeKeyToPath))}`
+    return { ...verdict, saw: 'no difference in what may be read', warning }
   }
   const suggestion = suggest`if a service writes there, stop it, then:  dcosctl run resume`
   return { well: false, saw: remainingDiffText, wanted: expectedText, remedy: suggestion }

@@ -83,6 +83,7 @@ const meanings: Readonly<Record<string, string>> = {
     "dcosctl can't tell whether the cluster runs open DC/OS or Enterprise. You know that the installer is of the same edition.",
   'unknown-kafka-leaders': "Some partitions get the backup's leaders and epochs, which can lose their messages.",
   'unknown-signer': 'The backup was signed with a key that you do not trust.',
+  'unreadable-znodes': 'The znodes that dcosctl may not read stay as they are, with all below them.',
   'unsaved-iam': "The current IAM database can't be saved before it is replaced.",
   'unsigned-backup': 'The backup has no signature, so anybody could have written it.',
 }

@@ -217,6 +217,15 @@ export const clusterMutations: readonly Mutation[] = [
     tests: ['test/unit/operations/restore/swap/settle.test.ts'],
   },
   {
+    name: 'restore/unreadable',
+    rule: 'A restore leaves out znodes that it may not read only with an acceptance.',
+    file: 'src/operations/restore/subtree/plan-subtree.ts',
+    find: '...noteUnreadableZnodes(difference),',
+    replace: '',
+    tests: ['test/unit/operations/restore/subtree/restore-subtree.test.ts'],
+    testTitle: 'a znode that may not be read',
+  },
+  {
     name: 'restore/concurrent-write',
     rule: "What others write during a restore isn't overwritten unnoticed.",
     file: 'src/operations/restore/subtree/apply.ts',

@@ -333,6 +333,26 @@ describe(name, unless(why), () => {
     expect((await ask(subtreeOf(await planned('/', { into: '/skipping' })))).saw).toContain('reuse a sequence number')
   })
 
+  test('a znode that may not be read needs an acceptance if the mode would change it, and the gate warns of it', async () => {
+    const acl = [{ perms: 31, scheme: 'digest', id: digestOf('somebody:else') }]
+    const inBackup = znodes34.map(({ path }) => path).find(path => /^\/(?!zookeeper)[^/]+\/[^/]+$/.test(path)) ?? ''
+    const parent = inBackup.replace(/\/[^/]+$/, '')
+    const lock = async (path: string) => restored(await server.pipe(), wantedOf([toZnode(path, { acl })], path))
+    const listRisks = async (into: string, how: RestoreOptions['how']) =>
+      (await planned('/', { into, how })).notes.flatMap(({ risk }) => (risk ? [[risk.name, risk.extent]] : []))
+    await lock('/extra/secret')
+    await lock(`/known${parent}`)
+
+    for (const how of ['merge', 'overwrite'] as const) {
+      expect(await listRisks('/extra', how)).toEqual([])
+      expect(await listRisks('/known', how)).toEqual([['unreadable-znodes', [`/known${parent}`]]])
+    }
+    expect(await listRisks('/extra', 'mirror')).toEqual([['unreadable-znodes', ['/extra/secret']]])
+    const subtree = subtreeOf(await planned('/', { into: '/extra', how: 'mirror' }))
+    await perform(subtree)
+    expect(await ask(subtree)).toMatchObject({ well: true, warning: expect.stringContaining('may not read them') })
+  })
+
   test('a driver whose token is not the one in ZooKeeper changes nothing', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/not-mine' }))
 
