@@ -78,6 +78,14 @@ export function parseOnlyFlag(word: string): RestoreScope {
 export function parseAtFlag(flagValue: string): NonNullable<RestoreOptions['at']> {
   if (/^0x[0-9a-f]{1,16}$/i.test(flagValue)) return { zxid: BigInt(flagValue) }
   const epochMs = parseIsoTime(flagValue)
+  // Without a zone it is local time, while dcosctl prints all times in UTC.
+  const utcMs = parseIsoTime(`${flagValue}Z`)
+  if (!Number.isNaN(utcMs) && utcMs !== epochMs)
+    throw usageError(
+      `--at ${flagValue} has no time zone, and this host is not in UTC.`,
+      suggest`for UTC:  --at ${`${flagValue}Z`}`,
+      suggest`for the time on this host:  --at ${new Date(epochMs).toISOString()}`,
+    )
   if (!Number.isNaN(epochMs)) return { time: new Date(epochMs) }
   throw usageError(
     `Unknown value for --at: ${flagValue}.`,

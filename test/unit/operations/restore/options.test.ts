@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseAtFlag } from '../../../../src/operations/restore/options.ts'
 
 test.each([
@@ -15,3 +15,15 @@ test.each(['2026-02-29T02:00:00Z', '2026-11-31T02:00:00Z', '2026-13-01T02:00:00Z
     expect(() => parseAtFlag(text)).toThrow(`Unknown value for --at: ${text}.`)
   },
 )
+
+test('a time without a zone is taken only on a host in UTC', () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('TZ', 'UTC')
+  expect(parseAtFlag('2026-11-20T02:00')).toEqual({ time: new Date('2026-11-20T02:00Z') })
+
+  vi.stubEnv('TZ', 'America/New_York')
+
+  expect(() => parseAtFlag('2026-11-20T02:00')).toThrow('has no time zone')
+  for (const zone of ['Z', '+00:00', '+0000'])
+    expect(parseAtFlag(`2026-11-20T02:00${zone}`)).toEqual({ time: new Date('2026-11-20T02:00Z') })
+})
