@@ -25,7 +25,7 @@ import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
 import { describeSkippedFiles, findPruneRisks } from './prune-risks.ts'
 import { warnOfShrunkServices } from './shrunk-services.ts'
-import { assertNoUnknownFields } from './unknown-fields.ts'
+import { checkUnknownFields } from './unknown-fields.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -76,7 +76,7 @@ export async function planAppsApply(
   assertNoUnfinishedDeployment(affectedApps, liveApps)
   const comparedApps = compareApps(desiredApps, affectedApps, settings)
   const changedIds = comparedApps.flatMap(({ id, status }) => (status === 'same' ? [] : id))
-  await assertNoUnknownFields(paths, desiredState.files, changedIds, liveState)
+  const unknownFieldWarnings = await checkUnknownFields(paths, desiredState.files, changedIds, liveState)
   const mode = group === undefined ? 'overwrite' : 'mirror'
   const deletedIds = comparedApps.flatMap(({ id, status }) => (status === 'surplus' ? id : []))
   const risks = group === undefined ? [] : findPruneRisks(desiredState, group, deletedIds)
@@ -112,6 +112,7 @@ export async function planAppsApply(
     ![...desiredApps, ...liveApps, ...liveState.groups].some(({ id }) => isWithinGroup(id, group))
   const warnings = omitFalse(
     ...describeSkippedFiles(desiredState),
+    ...unknownFieldWarnings,
     isUnknownGroup && `Warning: neither Marathon nor a file has the group ${group}, so --prune deletes nothing.`,
     warning ?? false,
   )

@@ -16,25 +16,28 @@ const ruleId = marathonValidationRules.unknown.id
 const maxFieldsShown = 10
 
 /**
- * Looks at the apps that would change, and at their groups.
+ * Refuses those of the apps that would change, and of their groups. Returns warnings of the first other ones.
  * @param paths the files and folders that the operator has named
  * @throws DcosctlError USAGE
  */
-export async function assertNoUnknownFields(
+export async function checkUnknownFields(
   paths: readonly string[],
   files: readonly DefinitionFile[],
   changedIds: readonly string[],
   liveState: MarathonAppsGroupsAndSettings,
-): Promise<void> {
+): Promise<readonly string[]> {
   const lookups = paths.map(path => ({ path, findExceptions: createExceptionsLookup(path) }))
   const fields = []
+  const warnings = []
   for (const found of listUnknownFields(files, changedIds, liveState)) {
     const lookup = lookups.find(({ path }) => !/^\.\.(\/|$)/.test(relative(path, found.file)))
     const exceptions = await lookup?.findExceptions(dirname(found.file))
-    if (!exceptions?.allow(ruleId, found.id, found.name)) fields.push(found)
+    if (exceptions?.allow(ruleId, found.id, found.name)) continue
+    if (found.isChanged) fields.push(found)
+    else warnings.push(`Warning: ${found.file}, line ${found.line} (${found.id}): ${found.text}`)
   }
   const [first] = fields
-  if (!first) return
+  if (!first) return warnings.slice(0, maxFieldsShown)
   const lines = fields.map(({ file, line, id, text }) => `  ${file}, line ${line} (${id}): ${text}`)
   throw usageError(
     [
@@ -52,14 +55,11 @@ function* listUnknownFields(
   changedIds: readonly string[],
   { apps: liveApps, ...liveState }: MarathonAppsGroupsAndSettings,
 ) {
-  const changed = new Set(changedIds)
   const liveById = new Map(liveApps.map(({ id, definition }) => [id, new DefinitionValueWithPath(definition)]))
   // Without the other apps, no conflicts are searched.
   const cluster = { ...liveState, apps: [], groups: [], agents: [] }
   for (const { file, value, lineOf } of files) {
-    const definitions = findDefinitions(new DefinitionValueWithPath(value)).filter(({ kind, id }) =>
-      kind === 'group' ? changedIds.some(changedId => isWithinGroup(changedId, id)) : changed.has(id),
-    )
+    const definitions = findDefinitions(new DefinitionValueWithPath(value))
     for (const issue of findMarathonValidationIssues(definitions, cluster)) {
       const { kind, owner, path, at } = issue
       // What Marathon itself shows, it knows.
@@ -67,7 +67,8 @@ function* listUnknownFields(
       const [, problem] = validationIssueToLintProblem(issue, cluster) ?? []
       if (!problem) continue
       const text = `${problem.message.replace(/\.$/, '')}; ${problem.suggestion}`
-      yield { file, line: lineOf(at.path), id: owner.id, name: String(path.at(-1)), text }
+      const isChanged = changedIds.some(changedId => isWithinGroup(changedId, owner.id))
+      yield { file, line: lineOf(at.path), id: owner.id, name: String(path.at(-1)), text, isChanged }
     }
   }
 }

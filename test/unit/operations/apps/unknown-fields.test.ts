@@ -11,17 +11,19 @@ import { scratch } from '../../../utils/scratch.ts'
 
 const site = { id: '/shop/site', cmd: 'serve' }
 
-/** /shop/site runs with three instances. Returns the apps that the plan deploys. */
-async function apply(definition: object, exceptions?: string) {
+/** /shop/site runs with three instances. */
+function plan(definition: object, exceptions?: string) {
   const folder = scratch()
   mkdirSync(join(folder, 'shop'))
   writeFileSync(join(folder, 'shop/site.json'), JSON.stringify(definition, null, 2))
   if (exceptions) writeFileSync(join(folder, 'apps-lint.yaml'), exceptions)
   const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ ...site, instances: 3 }]) })
-  return listActions(await planAppsApply(ctx, [folder], {})).flatMap(action =>
-    action.do === 'put-app' ? action.id : [],
-  )
+  return planAppsApply(ctx, [folder], {})
 }
+
+/** Returns the apps that the plan deploys. */
+const apply = async (definition: object, exceptions?: string) =>
+  listActions(await plan(definition, exceptions)).flatMap(action => (action.do === 'put-app' ? action.id : []))
 
 test.each([
   [{ ...site, instance: 3 }, /site\.json, line 4 \(\/shop\/site\): .* field instance; did you mean instances\?/],
@@ -38,6 +40,12 @@ test.each([
 test('an app that stays as it is may have one, and any app a comment', async () => {
   expect(await apply({ ...site, instances: 3, owner: 'anna' })).toEqual([])
   expect(await apply({ ...site, instances: 4, description: 'the shop' })).toEqual([site.id])
+})
+
+test('a typo that is the only edit is named in the report', async () => {
+  const { notes } = await plan({ ...site, instances: 3, memm: 512 })
+
+  expect(notes).toContainEqual({ text: expect.stringMatching(/^Warning: .*did you mean mem\?/), report: 'also' })
 })
 
 test('the advised exception lets that field through, and no other', async () => {
