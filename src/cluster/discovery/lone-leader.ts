@@ -34,15 +34,14 @@ export async function leadsOnlyItself(
   // The host does not show the connections of a container that has a network of its own.
   if (port === undefined || mayLeadAlone || setup.container?.hasHostNetwork === false) return false
 
-  async function lacksFollowers(): Promise<boolean> {
-    const options = {
-      purpose: 'looking for its followers',
-      runAs: 'login',
-      variables: { port },
-      timeoutMs: 10_000,
-    } as const
-    return (await (await ctx.hosts.host(node)).run(lacksFollowersScript, options)).stdout.trim() === 'alone'
-  }
+  const options = {
+    purpose: 'looking for its followers',
+    runAs: 'login',
+    variables: { port },
+    timeoutMs: 10_000,
+  } as const
+  const lacksFollowers = async () =>
+    (await (await ctx.hosts.host(node)).run(lacksFollowersScript, options)).stdout.trim() === 'alone'
   const epoch = zxid >> 32n
   return getOrFetch(getAnswerByTerm(ctx), `${node} ${epoch}`, async () => {
     if (!(await lacksFollowers())) return false

@@ -86,7 +86,10 @@ test('files behind private mounts are named, and are not copied', async () => {
     await withSettings('', { 1: hidden, 2: hidden, 3: hidden }),
   ]
 
-  expect(await findings(one)).toEqual([expect.stringMatching(/^warning data-folders: zk2.*PrivateTmp.* its \/data /)])
+  expect(await findings(one)).toEqual([
+    expect.stringMatching(/^warning data-folders: zk2.*PrivateTmp.* its \/data /),
+    'note members-can-lead: tried on 3 members; folders of ZooKeeper not checked on zk2',
+  ])
   expect(await discoverEnsembleFacts(one.ctx, 'files')).toMatchObject({ from: 'zk3', orElse: ['zk1'] })
   await expect(discoverEnsembleFacts(all.ctx, 'files')).rejects.toThrow('private mounts')
   expect(await discoverEnsembleFacts(all.ctx, 'api')).toMatchObject({ from: 'zk2' })

@@ -25,20 +25,9 @@ async function open(ensemble: FakeEnsemble, says: Readonly<Record<string, readon
     const run: Host['run'] = async (script, options) => {
       if (script !== memberElectionScript) return real.run(script, options)
       expect(options.runAs).toBe('root-if-allowed')
-      const { clientPort: port, dataDir, dataLogDir } = options.variables ?? {}
-      const targets = [...(options.args ?? [])]
-      probes.set(name, targets)
-      const lines = [
-        ...[port, 3888].map(each => `listening=${Number(each).toString(16)}:999`),
-        ...targets.map(target => `/dev/tcp/${target}: open`),
-        ...Object.entries({ snapshots: dataDir, transactions: dataLogDir }).flatMap(([key, folder]) => [
-          `${key} user=zookeeper`,
-          `${key} path=${folder}/version-2`,
-          `${key} free=1000000 4096 500000 1000000`,
-        ]),
-        ...(says[name] ?? []),
-      ]
-      return { exit: 0, stdout: lines.join('\n'), stderr: '' }
+      probes.set(name, options.args ?? [])
+      const healthy = await real.run(script, options)
+      return { ...healthy, stdout: [healthy.stdout, ...(says[name] ?? [])].join('\n') }
     }
     return { ...real, run }
   }

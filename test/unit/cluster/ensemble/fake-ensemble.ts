@@ -2,7 +2,7 @@
 
 import { Duplex } from 'node:stream'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
-import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
+import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { FrameSplitter } from '../../../../src/clients/zookeeper/session/frames.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
@@ -125,7 +125,7 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
       const asked = member(Number(name.slice(2)))
       const ofSteps = steps.answer(node('m1'), script, options)
       if (ofSteps !== undefined) return { exit: 0, stdout: ofSteps, stderr: '' }
-      return asked.answer?.(script) ?? answer(asked, script, options.args?.[0] ?? '')
+      return asked.answer?.(script) ?? answer(asked, script, options)
     },
     connect: async () => srvr(name, member(Number(name.slice(2)))),
   })
@@ -138,13 +138,26 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
 function answer(
   { address, process, files, freeKib, clockAhead, mode, unitProperties = '' }: FakeMember,
   script: string,
-  path: string,
+  { args = [], variables = {} }: RunScriptOptions,
 ): ScriptResult {
+  const [path = ''] = args
   const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
   if (script === zookeeperProcessesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
   if ([inspectBootScript, nextBootScript, machineScript].includes(script))
     return prints(printBootFacts(`boot-of-${address}`))
-  if (script === memberElectionScript) return prints('')
+  if (script === memberElectionScript) {
+    const { clientPort, dataDir, dataLogDir } = variables
+    const lines = [
+      ...(process ? [clientPort, 3888] : []).map(port => `listening=${Number(port).toString(16)}:999`),
+      ...args.map(target => `/dev/tcp/${target}: open`),
+      ...Object.entries({ snapshots: dataDir, transactions: dataLogDir }).flatMap(([key, folder]) => [
+        `${key} user=zookeeper`,
+        `${key} path=${folder}/version-2`,
+        `${key} free=1000000 4096 500000 1000000`,
+      ]),
+    ]
+    return prints(lines.join('\n'))
+  }
   if (script.includes('df -Pk'))
     return prints(`time ${Date.now() + clockAhead}\n${`disk 10000000 ${freeKib} /data\n`.repeat(2)}snapshots 3 4096\n`)
   if (script.trimEnd().endsWith('isListening "$port"'))
