@@ -4,6 +4,7 @@ import { formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
@@ -26,11 +27,16 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   const later = afterStop === undefined ? difference.kept.later : []
   const remainingDiffText = describeDiff({ ...difference, kept: { ...difference.kept, later } })
   if (remainingDiffText === undefined) {
-    const { unreadable } = difference
-    const verdict = { well: true, saw: `${wanted.znodes.size} znodes compared`, wanted: expectedText } as const
-    if (unreadable.length === 0) return verdict
-    const warning = `not compared, because dcosctl may not read them: ${formatShortList(unreadable.map(znodeKeyToPath))}`
-    return { ...verdict, saw: 'no difference in what may be read', warning }
+    const describeOmission = (label: string, paths: readonly ByteString[]) =>
+      paths.length === 0 ? [] : `${label}: ${formatShortList(paths.map(znodeKeyToPath))}`
+    const warning = [
+      describeOmission('not compared, because dcosctl may not read them', difference.unreadable),
+      describeOmission('not restored, because clients have ephemeral znodes there', difference.blockingEphemerals),
+    ]
+      .flat()
+      .join('; ')
+    const saw = warning ? 'no difference in the other znodes' : `${wanted.znodes.size} znodes compared`
+    return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
   }
   const suggestion = suggest`if a service writes there, stop it, then:  dcosctl run resume`
   return { well: false, saw: remainingDiffText, wanted: expectedText, remedy: suggestion }

@@ -353,6 +353,15 @@ describe(name, unless(why), () => {
     expect(await ask(subtree)).toMatchObject({ well: true, warning: expect.stringContaining('may not read them') })
   })
 
+  test('the gate warns of an ephemeral znode that has come in the way since the plan', async () => {
+    const subtree = subtreeOf(await planned('/marathon', { into: '/held' }))
+    await create(await server.pipe(), '/held', Buffer.alloc(0), 1)
+
+    await perform(subtree)
+
+    expect(await ask(subtree)).toMatchObject({ well: true, warning: expect.stringMatching(/^not restored.*: \/held$/) })
+  })
+
   test('a driver whose token is not the one in ZooKeeper changes nothing', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/not-mine' }))
 
