@@ -19,6 +19,7 @@ import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { dcosUnits } from '../dcos/units.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { type HostNetwork, type ProbeTarget, parseHostNetwork, toProbeArgument } from '../host/port-probes.ts'
+import { otherMasterUnits } from '../host/service-layout.ts'
 import { exitWindowSeconds, journalVariables } from '../host/unit-journal.ts'
 import { inspectFoldersScript } from '../host/writable-folders.ts'
 import { runAsRootOnNode } from './node.ts'
@@ -249,6 +250,7 @@ export const masterElectionScript = withVariables(readScript(import.meta, 'scrip
   dataLogDir: dcosZookeeperServerSettings.dataLogDir,
   mesosPort: mesosMasterPort,
   etcdUnit: dcosUnits.etcd,
+  otherUnits: otherMasterUnits.join(' '),
   youngSeconds: exitWindowSeconds,
 })
 

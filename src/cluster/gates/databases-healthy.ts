@@ -118,10 +118,11 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   })
 }
 
-/** Quotes nothing: the diagnosis does that, without secrets. */
-export function findFailingEtcd(masterReport: KeyValues): string | undefined {
-  const [failingEtcdUnit] = parseFailingUnits(masterReport, Number(masterReport.getValue('uptime') ?? 0), () => '')
-  return failingEtcdUnit && (failingEtcdUnit.isStopped ? 'stopped' : `keeps ending (${failingEtcdUnit.exit?.exitText})`)
+/** Says how a unit fails, if it does. Quotes nothing: the diagnosis does that, without secrets. */
+export function findUnitFailure(masterReport: KeyValues, unit: string): string | undefined {
+  const failingUnits = parseFailingUnits(masterReport, Number(masterReport.getValue('uptime') ?? 0), () => '')
+  const failure = failingUnits.find(failing => failing.unit === unit)
+  return failure && (failure.isStopped ? 'stopped' : `keeps ending (${failure.exit?.exitText})`)
 }
 
 /** An etcd that keeps crashing answers now and then. */
@@ -136,7 +137,7 @@ export const etcdRunsCheck: GateCheck<'etcd-runs'> = async ({ masters }, ctx) =>
     if (lacking.includes(node)) return 'has no etcd, unlike other masters'
     const report = reports.get(node)
     if (!report) throw errors.get(node)
-    const problem = findFailingEtcd(report.lines)
+    const problem = findUnitFailure(report.lines, dcosUnits.etcd)
     return problem && `has an etcd that ${problem === 'stopped' ? 'is stopped' : problem}`
   })
 }

@@ -20,13 +20,16 @@ const toWord = (service: DiagnosedServiceName, port: number): string => `${servi
 
 const { dns, etcd, iamDatabase, iam, adminRouter, metronome } = dcosUnits
 
+/** The services of a master that no check of their own looks at. */
+export const otherMasterUnits: readonly string[] = [dns, iamDatabase, iam, adminRouter, metronome]
+
 export const dcosServiceLayout: ScriptVariables = {
   masterServices: [
     toWord('zookeeper', zookeeper.port),
     toWord('mesosMaster', mesosMasterPort),
     toWord('marathon', marathonPort),
   ].join(' '),
-  masterOthers: [dns, etcd, iamDatabase, iam, adminRouter, metronome].join(' '),
+  masterOthers: [etcd, ...otherMasterUnits].join(' '),
   agentService: toWord('agent', agentPort),
   publicAgentService: toWord('publicAgent', agentPort),
   agentOthers: `docker ${dns}`,

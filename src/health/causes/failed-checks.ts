@@ -16,6 +16,7 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'no-deployments': ['apps', deploymentStuckRule.id],
   'one-version': ['login'],
   'etcd-runs': [unitFailingCauseId],
+  'services-run': [unitFailingCauseId],
   'hosts-answer': ['login'],
   'settings-as-in-file': memberCauseRules.map(({ id }) => id),
   'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],

@@ -1,13 +1,16 @@
-// Basic health checks of masters and members that look healthy now: whether they could lead, and whether their etcd stays up.
+// Basic health checks of masters and members that look healthy now: whether they could lead, and whether their other services stay up.
 
 import { errorMessage } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import type { KeyValues } from '../../cluster/dcos/key-values.ts'
+import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { renewCertificates } from '../../cluster/discovery/election-handshakes.ts'
-import { listElectedServices } from '../../cluster/discovery/election-survey.ts'
-import { findFailingEtcd } from '../../cluster/gates/databases-healthy.ts'
+import { type ElectionSurvey, listElectedServices } from '../../cluster/discovery/election-survey.ts'
+import { findUnitFailure } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
+import { otherMasterUnits } from '../../cluster/host/service-layout.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
@@ -44,6 +47,12 @@ const membersCanLeadHealthCheck: HealthCheck = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
 }
 
+const listMasterReports = (masters: readonly NodeName[], { reports, errors }: ElectionSurvey) =>
+  masters.map(node => {
+    const report = reports.get(node)
+    return report ? { node, value: report.lines } : { node, trouble: errorMessage(errors.get(node)) }
+  })
+
 const etcdRunsHealthCheck: HealthCheck = {
   id: 'etcd-runs',
   title: 'etcd: it runs on every master, and stays up',
@@ -53,11 +62,8 @@ const etcdRunsHealthCheck: HealthCheck = {
   why: 'Since DC/OS 2.1, Calico keeps its networks in etcd. Mesos and Marathon work without it, so nothing else shows that it crashes.',
   source: 'https://github.com/dcos/dcos/tree/master/packages/etcd',
   async ask({ masters, getElection }) {
-    const { reports: electionReports, errors } = await getElection()
-    const masterAnswers = masters.map(node => {
-      const electionReport = electionReports.get(node)
-      return electionReport ? { node, value: electionReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
-    })
+    const masterAnswers = listMasterReports(masters, await getElection())
+    const findFailingEtcd = (report: KeyValues) => findUnitFailure(report, dcosUnits.etcd)
     const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ getValue }) => getValue('etcd'))
     const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findFailingEtcd(value) ? [node] : []))
     const wording = {
@@ -69,8 +75,38 @@ const etcdRunsHealthCheck: HealthCheck = {
   },
 }
 
+const servicesRunHealthCheck: HealthCheck = {
+  id: 'services-run',
+  title: "Masters: DC/OS' other services run",
+  category: 'masters',
+  severity: 'error',
+  isBasic: true,
+  why: "Mesos and Marathon look healthy without Admin Router, the DNS, the login service or Metronome, and DC/OS' own checks may pass too. Mask a unit that is not meant to run.",
+  source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/overview/architecture/components/',
+  async ask({ masters, getElection }) {
+    const wording = {
+      saw: 'none has crashed or stopped',
+      wanted: 'running on every master',
+      remedy: suggest`see why:  dcosctl status`,
+    }
+    const describeFailures = (report: KeyValues) =>
+      otherMasterUnits
+        .flatMap(unit => {
+          const failure = findUnitFailure(report, unit)
+          return failure ? `${unit} ${failure}` : []
+        })
+        .join(', ') || undefined
+    return evaluateRespondingNodes(
+      listMasterReports(masters, await getElection()),
+      wording,
+      runLoginCheckSuggestion,
+      describeFailures,
+    )
+  },
+}
+
 /** Left out by `status`: they take another root shell on each node, which makes it a third slower. */
 export const electionHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
-  ...markAllAsRequiringFeature('dcos', [mastersCanLeadHealthCheck, etcdRunsHealthCheck]),
+  ...markAllAsRequiringFeature('dcos', [mastersCanLeadHealthCheck, etcdRunsHealthCheck, servicesRunHealthCheck]),
   { ...membersCanLeadHealthCheck, needs: 'member-hosts' },
 ]

@@ -1,6 +1,6 @@
 # Prints what a master would find in an election. The arguments are the ports to try. $workDir is that of the running
 # Mesos master, or empty.
-: "${workDir?}" "${zookeeperPort?}" "${dataDir?}" "${dataLogDir?}" "${mesosPort?}" "${etcdUnit?}" "${youngSeconds?}"
+: "${workDir?}" "${zookeeperPort?}" "${dataDir?}" "${dataLogDir?}" "${mesosPort?}" "${etcdUnit?}" "${youngSeconds?}" "${otherUnits?}"
 . ./election.sh
 . ../../dcos/scripts/mesos-folder.sh
 . ../../host/scripts/journal.sh
@@ -11,8 +11,6 @@ inspectEtcd() {
   state=skipped
   sayOtherUnits "$etcdUnit"
   [ "$state" != skipped ] || return 0
-  read -r up _ </proc/uptime
-  say uptime "$up"
   say etcd yes
   [ "$state" != active ] || for property in $(timeout 3 systemctl show -p ExecMainStartTimestampMonotonic "$etcdUnit" 2>/dev/null); do
     [ $((${up%.*} - ${property#*=} / 1000000)) -gt "$youngSeconds" ] || { say other "$etcdUnit active"; journal "$etcdUnit" "journal $etcdUnit"; }
@@ -21,6 +19,10 @@ inspectEtcd() {
 inspect() {
   inspectFolders "$zookeeperPort" snapshots "$dataDir/version-2" transactions "$dataLogDir/version-2"
   inspectFolders "$mesosPort" registry "$workDir/replicated_log"
+  read -r up _ </proc/uptime
+  say uptime "$up"
   inspectEtcd
+  # shellcheck disable=SC2086 # A list.
+  sayOtherUnits $otherUnits
 }
 probeAndInspect "$@"

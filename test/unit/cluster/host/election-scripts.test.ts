@@ -196,3 +196,25 @@ test.each([
 
   expect(checks.find(({ id }) => id === 'etcd-runs')).toMatchObject({ saw, healthy: !saw.startsWith('m2') })
 })
+
+test.each([
+  ['active', '', 'none has crashed or stopped'],
+  ['failed', '', 'm2: dcos-adminrouter stopped'],
+  [
+    'activating',
+    'dcos-adminrouter.service: main process exited, code=exited, status=1',
+    'm2: dcos-adminrouter keeps ending (exit 1)',
+  ],
+])('`check` sees an Admin Router that is %s', async (state, logged, saw) => {
+  const host = fakeHost({ 'etc/systemd/system/dcos-adminrouter.service': '' })
+  const lines = [logged, 'Started Admin Router.', logged, 'Started Admin Router.']
+  host.prints('journalctl', lines.map(text => `[${uptime().toFixed(6)}] m2 systemd[1]: ${text}`).join('\n'))
+  host.prints('systemctl', state)
+  const fake = fakeContext()
+  fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
+
+  const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+
+  expect(checks.find(({ id }) => id === 'services-run')).toMatchObject({ saw, healthy: state === 'active' })
+  expect(checks.find(({ id }) => id === 'etcd-runs')).toMatchObject({ healthy: true })
+})
