@@ -32,7 +32,9 @@ function withMembers(ctx: ClusterContext, memberRoles: readonly MemberRole[]): C
     id,
     observer: isObserver,
   }))
-  return { ...ctx, changingMembers: new Map(), file: { ...ctx.file, members, masters: members } }
+  const changing = members.filter(({ name }) => ctx.changingMembers?.has(name))
+  const changingMembers = new Map(changing.map(member => [member.name, member]))
+  return { ...ctx, changingMembers, file: { ...ctx.file, members, masters: members } }
 }
 
 const pickServers = (serverList: ServerList, nodes: readonly NodeName[]): ServerList =>

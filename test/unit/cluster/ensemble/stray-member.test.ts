@@ -12,6 +12,7 @@ import { buildZookeeperConnectionOptions } from '../../../../src/cluster/discove
 import { getEnsembleStatus } from '../../../../src/health/status/ensemble-status.ts'
 import { refuseIfPeerIsApart } from '../../../../src/operations/init/ensemble.ts'
 import { describeFormerMembership } from '../../../../src/operations/init/known-ensembles.ts'
+import { serverCanStopCheck } from '../../../../src/operations/members/membership/gates.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
@@ -60,6 +61,23 @@ test.each(strays)('one that %s is not restarted into the ensemble', async (_, co
   const { ctx } = await withStray(config, mode)
 
   await expect(planMemberRestart(ctx, ['zk2'], { reason: 'test' })).rejects.toThrow('a tree of its own')
+})
+
+test('a single server that is getting a second one is no stray', async () => {
+  const { ctx, member, logIn } = fakeEnsemble(2)
+  Object.assign(member(1), { mode: 'standalone', files: { '/etc/zoo.cfg': noLines } })
+  member(2).mode = 'looking'
+  await logIn()
+  const growing = { ...ctx, changingMembers: new Map(ctx.file.members?.slice(1).map(added => [added.name, added])) }
+  const check = {
+    ask: 'server-can-stop',
+    node: 'zk1',
+    nodes: ['zk1', 'zk2'],
+    lists: [],
+    isOutageAccepted: true,
+  } as const
+
+  expect(await serverCanStopCheck(check, growing, new AbortController().signal)).toMatchObject({ well: true })
 })
 
 test('a leader that has just lost its followers only lacks a quorum', async () => {
