@@ -405,8 +405,8 @@ const relayTo =
   }
 
 /** The answer of the double of STS. It promises an hour, so that the SDK does not renew the key by itself. */
-const assumeRoleAnswer = ({ accessKey, secretKey }: Key, token: string): string =>
-  `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>${accessKey}</AccessKeyId><SecretAccessKey>${secretKey}</SecretAccessKey>
+const assumeRoleAnswer = ({ addAccessKey, secretKey }: S3Double, token: string): string =>
+  `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>${addAccessKey()}</AccessKeyId><SecretAccessKey>${secretKey}</SecretAccessKey>
 <SessionToken>${token}</SessionToken><Expiration>${new Date(Date.now() + 3_600_000).toISOString()}</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>`
 
 // Logins

@@ -40,6 +40,8 @@ interface Seen {
 export interface S3Double {
   readonly endpoint: string
   readonly accessKey: string
+  /** Returns a further access key with the same secret. STS gives each session a key of its own. */
+  addAccessKey(): string
   readonly secretKey: string
   readonly buckets: Map<string, Bucket>
   readonly habits: Set<Habit>
@@ -90,6 +92,11 @@ export async function startS3Double(options: S3DoubleOptions = {}): Promise<S3Do
   return {
     endpoint: `http://${address}:${at.port}`,
     accessKey,
+    addAccessKey() {
+      const addedKey = `${accessKey}${secrets.size}`
+      secrets.set(addedKey, secretKey)
+      return addedKey
+    },
     secretKey,
     requests,
     buckets: state.buckets,
