@@ -118,8 +118,8 @@ const breakStore =
 
 /** The newest line is the first. */
 const etcdCrashes = [8990, 8980, 8970].flatMap(second => [
-  `journal dcos-etcd.service=[${second}.5] m2 systemd[1]: dcos-etcd.service: main process exited, code=exited, status=2`,
-  `journal dcos-etcd.service=[${second}.0] m2 systemd[1]: Started etcd.`,
+  `journal dcos-etcd=[${second}.5] m2 systemd[1]: dcos-etcd.service: main process exited, code=exited, status=2`,
+  `journal dcos-etcd=[${second}.0] m2 systemd[1]: Started etcd.`,
 ])
 
 const allServing = (master: string): readonly Row[] => [
@@ -368,12 +368,12 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     isFalse(
       'etcd has stopped on m2',
       'm2',
-      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd.service failed'] }),
+      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd failed'] }),
     ),
     isFalse(
       'etcd keeps crashing on m2',
       'm2',
-      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd.service active', ...etcdCrashes] }),
+      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd active', ...etcdCrashes] }),
     ),
     noAnswer('the script times out on m2', 'm2', onScript('m2', masterElectionScript)),
     // The script prints the same if `systemctl is-active` times out.
