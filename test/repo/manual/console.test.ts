@@ -22,6 +22,10 @@ test('another time, size or name of a run is no change', () => {
   expect(withOutput(before, 0, ['2027-01-01T000000Z-ffff  2 h   9 B       stored'])).toBe(before)
 })
 
+test('nor is a fraction of a second', () => {
+  expect(withOutput(page('Done (1 s)'), 0, ['Done (0.1 s)'])).toBe(page('Done (1 s)'))
+})
+
 test('a new recording takes the new times, and leaves out the same lines', () => {
   expect(withFreshOutput(page('It took 8 min', '…'), 0, ['It took 2 h', 'x'])).toBe(page('It took 2 h', '…'))
 })

@@ -98,7 +98,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\bage1\w{58}/g, 'KEY'],
   [/\bconfig-([\d.]+)-[0-9a-f]{8}/g, 'config-$1'],
   [/\bpositions \d+ to \d+/g, 'POSITIONS'],
-  [/\b\d+\s+(ms|s|min|h|d)\b(\s+\d+\s+(s|min|h)\b)?/g, 'DURATION'],
+  [/\b\d+(\.\d)?\s+(ms|s|min|h|d)\b(\s+\d+\s+(s|min|h)\b)?/g, 'DURATION'],
   [/\b[\d.]+\s+[KMG]?i?B\b/g, 'SIZE'],
   [/\b\d+% +SIZE/g, 'SHARE SIZE'],
   [/\bsnapshot\.[0-9a-f]+/g, 'SNAPSHOT'],
