@@ -16,7 +16,6 @@ import type { ZookeeperPeer } from '../context/cluster-kind.ts'
 import { getClusterKindAdapter } from '../context/kind.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
-import { dcosUnits } from '../dcos/units.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { type HostNetwork, type ProbeTarget, parseHostNetwork, toProbeArgument } from '../host/port-probes.ts'
 import { otherMasterUnits } from '../host/service-layout.ts'
@@ -249,7 +248,6 @@ export const masterElectionScript = withVariables(readScript(import.meta, 'scrip
   dataDir: dcosZookeeperServerSettings.dataDir,
   dataLogDir: dcosZookeeperServerSettings.dataLogDir,
   mesosPort: mesosMasterPort,
-  etcdUnit: dcosUnits.etcd,
   otherUnits: otherMasterUnits.join(' '),
   youngSeconds: exitWindowSeconds,
 })

@@ -5,7 +5,6 @@ import type { ScriptResult } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import type { HostFacts } from '../dcos/host-facts.ts'
-import type { KeyValues } from '../dcos/key-values.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { surveyElection } from '../discovery/election-survey.ts'
@@ -13,7 +12,7 @@ import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
 import { findMastersAwaitingIam } from '../discovery/iam-members.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import { fetchNodeVersion } from '../discovery/node.ts'
-import { parseFailingUnits } from '../host/unit-journal.ts'
+import { findUnitProblems, isUnitWanted } from '../host/other-units.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes, type NamedProblem } from './every-node.ts'
 
@@ -118,26 +117,23 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   })
 }
 
-/** Says how a unit fails, if it does. Quotes nothing: the diagnosis does that, without secrets. */
-export function findUnitFailure(masterReport: KeyValues, unit: string): string | undefined {
-  const failingUnits = parseFailingUnits(masterReport, Number(masterReport.getValue('uptime') ?? 0), () => '')
-  const failure = failingUnits.find(failing => failing.unit === unit)
-  return failure && (failure.isStopped ? 'stopped' : `keeps ending (${failure.exit?.exitText})`)
-}
-
 /** An etcd that keeps crashing answers now and then. */
 export const etcdRunsCheck: GateCheck<'etcd-runs'> = async ({ masters }, ctx) => {
   const { reports, errors } = await surveyElection(ctx, 1)
   const remedy = (node: NodeName) => suggest`read its log:  ${buildNodeLogsCommand('etcd', node)} --since 5m`
   const texts = { passText: 'it has not crashed or stopped', wanted: 'running on every master that has it', remedy }
-  const hasEtcd = (node: NodeName) =>
-    reports.has(node) ? Boolean(reports.get(node)?.lines.getValue('etcd')) : undefined
+  function hasEtcd(node: NodeName): boolean | undefined {
+    const report = reports.get(node)
+    return report && isUnitWanted(report.lines, dcosUnits.etcd)
+  }
   const lacking = await findMastersThatLack(ctx, masters, hasEtcd)
   return checkEveryNode(masters, texts, async node => {
     if (lacking.includes(node)) return 'has no etcd, unlike other masters'
     const report = reports.get(node)
     if (!report) throw errors.get(node)
-    const problem = findUnitFailure(report.lines, dcosUnits.etcd)
-    return problem && `has an etcd that ${problem === 'stopped' ? 'is stopped' : problem}`
+    const problem = findUnitProblems(report.lines).get(dcosUnits.etcd)
+    if (!problem) return undefined
+    const message = `has an etcd that ${problem.message}`
+    return [{ ...problem, name: message, message }]
   })
 }

@@ -5,14 +5,9 @@ import { parseCertificateBundle } from '../dcos/host-facts.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
 import { parseContainerDiagnostics, type ServiceProcessDiagnostics } from './container-diagnostics.ts'
+import { type FailingUnit, parseFailingUnits } from './other-units.ts'
 import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
-import {
-  exitWindowSeconds,
-  type FailingUnit,
-  journalVariables,
-  parseFailingUnits,
-  parseUnitJournal,
-} from './unit-journal.ts'
+import { exitWindowSeconds, journalVariables, parseUnitJournal } from './unit-journal.ts'
 
 const certificates = ['root', 'client'].map(certKind => `${dcosDataDir}/exhibitor-tls-artifacts/${certKind}-cert.pem`)
 
@@ -80,7 +75,7 @@ export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: str
       }),
     })),
     units: diagnosedServices.flatMap(service => parseUnitEvidence(service, parsedOutput, redact) ?? []),
-    failingUnits: parseFailingUnits(parsedOutput, parsePositive(getValue('uptime')) ?? 0, redact),
+    failingUnits: parseFailingUnits(parsedOutput, redact),
     certificates: listPathsWithPrefix('certificate').flatMap(certificatePath => {
       const latestExpiryIso = parseCertificateBundle(getValue(`certificate ${certificatePath}`) ?? '')
         .map(certificate => certificate.expiresAt.toISOString())

@@ -20,8 +20,8 @@ const toWord = (service: DiagnosedServiceName, port: number): string => `${servi
 
 const { dns, etcd, iamDatabase, iam, adminRouter, metronome } = dcosUnits
 
-/** The services of a master that no check of their own looks at. */
-export const otherMasterUnits: readonly string[] = [dns, iamDatabase, iam, adminRouter, metronome]
+/** The services of a master besides ZooKeeper, Mesos and Marathon. */
+export const otherMasterUnits: readonly string[] = [etcd, dns, iamDatabase, iam, adminRouter, metronome]
 
 export const dcosServiceLayout: ScriptVariables = {
   masterServices: [
@@ -29,7 +29,7 @@ export const dcosServiceLayout: ScriptVariables = {
     toWord('mesosMaster', mesosMasterPort),
     toWord('marathon', marathonPort),
   ].join(' '),
-  masterOthers: [etcd, ...otherMasterUnits].join(' '),
+  masterOthers: otherMasterUnits.join(' '),
   agentService: toWord('agent', agentPort),
   publicAgentService: toWord('publicAgent', agentPort),
   agentOthers: `docker ${dns}`,

@@ -1,7 +1,6 @@
 // Reads from a unit's journal how its last process ended, and what that process said. systemd 219 has neither invocation
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
 
-import type { KeyValues } from '../dcos/key-values.ts'
 import { abnormalExitText, isErrorLine, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
 
 /** An end of the unit's process that nobody asked for. */
@@ -196,29 +195,3 @@ export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength)
 
 /** What scripts/journal.sh needs. */
 export const journalVariables = { knownFaults: [...knownFaultPatterns, abnormalExitText].join('|') }
-
-export interface FailingUnit {
-  readonly unit: string
-  readonly isStopped: boolean
-  readonly exit: ProcessExit | undefined
-}
-
-/** At a boot, units are inactive until those before them have started. */
-const bootSeconds = 240
-
-/** Returns the units that are stopped, or whose process has ended repeatedly. */
-export function parseFailingUnits(
-  { getValues }: KeyValues,
-  uptimeSeconds: number,
-  redact: (logText: string) => string,
-): readonly FailingUnit[] {
-  return getValues('other')
-    .slice(0, 20)
-    .flatMap(unitStateLine => {
-      const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitStateLine) ?? []
-      if (unit === undefined) return []
-      const { exit } = parseUnitJournal(getValues(`journal ${unit}`), uptimeSeconds, redact)
-      const isStopped = activeState === 'failed' || (activeState === 'inactive' && uptimeSeconds > bootSeconds)
-      return isStopped || (exit && exit.exitCount > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
-    })
-}

@@ -1,14 +1,14 @@
 // Basic health checks of masters and members that look healthy now: whether they could lead, and whether their other services stay up.
 
 import { errorMessage } from '../../base/errors.ts'
+import type { NodeCheckProblem } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { KeyValues } from '../../cluster/dcos/key-values.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { renewCertificates } from '../../cluster/discovery/election-handshakes.ts'
 import { type ElectionSurvey, listElectedServices } from '../../cluster/discovery/election-survey.ts'
-import { findUnitFailure } from '../../cluster/gates/databases-healthy.ts'
 import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
-import { otherMasterUnits } from '../../cluster/host/service-layout.ts'
+import { findUnitProblems, isUnitWanted } from '../../cluster/host/other-units.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
@@ -53,6 +53,17 @@ const listMasterReports = (masters: readonly NodeName[], { reports, errors }: El
     return report ? { node, value: report.lines } : { node, trouble: errorMessage(errors.get(node)) }
   })
 
+/** Joins the problems of the chosen units. They are unknown only if none is known to fail. */
+function describeUnitProblems(report: KeyValues, isChosen: (unit: string) => boolean): NodeCheckProblem {
+  const problems = [...findUnitProblems(report)].filter(([unit]) => isChosen(unit))
+  if (problems.length === 0) return undefined
+  return {
+    message: problems.map(([unit, { message }]) => `${unit} ${message}`).join(', '),
+    severity: 'error',
+    isUnknown: problems.every(([, { isUnknown }]) => isUnknown),
+  }
+}
+
 const etcdRunsHealthCheck: HealthCheck = {
   id: 'etcd-runs',
   title: 'etcd: it runs on every master, and stays up',
@@ -63,8 +74,8 @@ const etcdRunsHealthCheck: HealthCheck = {
   source: 'https://github.com/dcos/dcos/tree/master/packages/etcd',
   async ask({ masters, getElection }) {
     const masterAnswers = listMasterReports(masters, await getElection())
-    const findFailingEtcd = (report: KeyValues) => findUnitFailure(report, dcosUnits.etcd)
-    const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ getValue }) => getValue('etcd'))
+    const findFailingEtcd = (report: KeyValues) => describeUnitProblems(report, unit => unit === dcosUnits.etcd)
+    const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(report => isUnitWanted(report, dcosUnits.etcd))
     const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findFailingEtcd(value) ? [node] : []))
     const wording = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
@@ -89,18 +100,9 @@ const servicesRunHealthCheck: HealthCheck = {
       wanted: 'running on every master',
       remedy: suggest`see why:  dcosctl status`,
     }
-    const describeFailures = (report: KeyValues) =>
-      otherMasterUnits
-        .flatMap(unit => {
-          const failure = findUnitFailure(report, unit)
-          return failure ? `${unit} ${failure}` : []
-        })
-        .join(', ') || undefined
-    return evaluateRespondingNodes(
-      listMasterReports(masters, await getElection()),
-      wording,
-      runLoginCheckSuggestion,
-      describeFailures,
+    const masterAnswers = listMasterReports(masters, await getElection())
+    return evaluateRespondingNodes(masterAnswers, wording, runLoginCheckSuggestion, report =>
+      describeUnitProblems(report, unit => unit !== dcosUnits.etcd),
     )
   },
 }

@@ -29,12 +29,7 @@ mayHaveJustRestarted() {
     [ "${ageSeconds:-0}" -le "$youngSeconds" ]
     return
   fi
-  for property in $shown; do
-    case $property in
-      NRestarts=0) return 1 ;;
-      ExecMainStart*=[0-9]*) [ $((${up%.*} - ${property#*=} / 1000000)) -le "$youngSeconds" ] || return 1 ;;
-    esac
-  done
+  mayHaveRestarted "$shown"
 }
 
 # Reads the journal only of a service that does not listen on its port, or that may have just been restarted.

@@ -13,8 +13,28 @@ journal() {
       ++n <= 40 || ($0 ~ known && ++extra <= 15) { print name "=" substr($0, 1, 2000) }'
 }
 
-# sayOtherUnits UNIT...: reads the journal of those that are installed and don't run, and leaves the last one's $state. A
-# masked unit's file is /dev/null. A unit whose condition is not met is not meant to run, like etcd without Calico.
+# mayHaveRestarted PROPERTIES: is about an active unit. systemd 219 counts no restarts.
+mayHaveRestarted() {
+  : "${up?}" "${youngSeconds?}"
+  for property in $1; do
+    case $property in
+      NRestarts=0) return 1 ;;
+      ExecMainStart*=[0-9]*) [ $((${up%.*} - ${property#*=} / 1000000)) -le "$youngSeconds" ] || return 1 ;;
+    esac
+  done
+}
+
+# Prints a line for each unit. It asks for all properties, since systemd 219 fails on one that it lacks.
+showStates() {
+  timeout 10 systemctl show -- "$@" 2>/dev/null | awk '
+    /^(ActiveState|NRestarts|ConditionResult|(Condition|ExecMainStart)TimestampMonotonic)=/ { printf "%s ", $0 }
+    /^$/ { print }
+    END { print "" }'
+}
+
+# sayOtherUnits UNIT...: names those that are meant to run, and reads the journal of those that don't, or that may be
+# between two crashes. A masked unit's file is /dev/null. A unit whose condition is not met is not meant to run, like
+# etcd without Calico.
 sayOtherUnits() {
   for unit; do
     shift
@@ -24,11 +44,16 @@ sayOtherUnits() {
       break
     done
   done
-  [ $# -eq 0 ] || for state in $(timeout 3 systemctl is-active "$@" 2>/dev/null); do
-    [ "$state" != inactive ] || case $(timeout 3 systemctl show -p ConditionResult,ConditionTimestampMonotonic "$1" 2>/dev/null) in
-      *ConditionResult=no*Monotonic=[1-9]*) state=skipped ;;
+  [ $# -eq 0 ] || showStates "$@" | for other; do
+    read -r properties
+    case $properties in
+      *ActiveState=inactive*ConditionResult=no*ConditionTimestampMonotonic=[1-9]*) continue ;;
+      *ActiveState=*) state=${properties#*ActiveState=} && state=${state%% *} ;;
+      *) state=unknown ;;
     esac
-    [ "$state" = active ] || [ "$state" = skipped ] || { say other "$1 $state"; journal "$1" "journal $1"; }
-    shift
+    say "wanted $other" yes
+    [ "$state" != active ] || mayHaveRestarted "$properties" || continue
+    say other "$other $state"
+    [ "$state" = unknown ] || journal "$other" "journal $other"
   done
 }

@@ -161,60 +161,62 @@ describe('a data folder', () => {
   })
 })
 
-test.each([
-  ['is not installed', undefined, 0, '', 'this cluster has no etcd'],
-  [
-    'is not meant to run',
-    'inactive',
-    0,
-    'ConditionResult=no\nConditionTimestampMonotonic=5',
-    'this cluster has no etcd',
-  ],
-  ['has crashed once', 'activating', 1, '', 'it has not crashed or stopped'],
-  ['keeps crashing', 'activating', 2, '', 'm2: keeps ending (exit 2)'],
-  ['is up between two crashes', 'active', 2, '', 'm2: keeps ending (exit 2)'],
-  ['has failed', 'failed', 0, '', 'm2: stopped'],
-])('`check` sees an etcd that %s', async (_, state, crashes, shown, saw) => {
-  const host = fakeHost(state ? { 'etc/systemd/system/dcos-etcd.service': '' } : {})
-  const crash = ['Started etcd.', 'dcos-etcd.service: main process exited, code=exited, status=2']
-  const journal = [...Array(crashes).fill(crash).flat(), ...(state === 'active' ? ['Started etcd.'] : [])]
-  host.prints(
-    'journalctl',
-    journal
-      .map(text => `[${uptime().toFixed(6)}] m2 systemd[1]: ${text}`)
-      .toReversed()
-      .join('\n'),
-  )
-  host.write(
-    'bin/systemctl',
-    `#!/bin/sh\ncase $* in is-active*) echo ${state} ;; *Condition*) echo '${shown}' ;; *ExecMain*) echo Monotonic=${Math.round(uptime())}000000 ;; esac\n`,
-  )
-  const fake = fakeContext()
-  fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
+describe('`check` sees a unit', () => {
+  const young = `ExecMainStartTimestampMonotonic=${Math.round(uptime())}000000`
+  const skipped = 'ActiveState=inactive\nConditionResult=no\nConditionTimestampMonotonic=5'
+  const steady = 'NRestarts=0\nActiveState=active'
 
-  const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+  /** @param shown what systemctl prints of each installed unit */
+  async function check(shown: Record<string, string>, crashes: number | undefined) {
+    const host = fakeHost(
+      Object.fromEntries(Object.keys(shown).map(unit => [`etc/systemd/system/${unit}.service`, ''])),
+    )
+    const crash = ['Started it.', 'it.service: main process exited, code=exited, status=2']
+    const journal = crashes === undefined ? [] : [...Array(crashes).fill(crash).flat(), 'Started it.']
+    const entries = journal.map(text => `[${uptime().toFixed(6)}] m2 systemd[1]: ${text}`)
+    host.prints('journalctl', entries.toReversed().join('\n'))
+    host.prints('systemctl', `${Object.values(shown).join('\n\n')}\n`, Object.keys(shown).join(' '))
+    const fake = fakeContext()
+    fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
+    const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+    return ['etcd-runs', 'services-run'].map(wanted => checks.find(({ id }) => id === wanted))
+  }
 
-  expect(checks.find(({ id }) => id === 'etcd-runs')).toMatchObject({ saw, healthy: !saw.startsWith('m2') })
-})
+  test.each([
+    ['has crashed once', 'ActiveState=activating', 1],
+    ['has never been restarted', `${young}\n${steady}`, undefined],
+    ['has just started, on systemd 219', `${young}\nActiveState=active`, 0],
+  ])('that %s as healthy', async (_, shown, crashes) => {
+    expect(await check({ 'dcos-etcd': shown, 'dcos-adminrouter': shown }, crashes)).toMatchObject([
+      { healthy: true, saw: 'it has not crashed or stopped' },
+      { healthy: true, saw: 'none has crashed or stopped' },
+    ])
+  })
 
-test.each([
-  ['active', '', 'none has crashed or stopped'],
-  ['failed', '', 'm2: dcos-adminrouter stopped'],
-  [
-    'activating',
-    'dcos-adminrouter.service: main process exited, code=exited, status=1',
-    'm2: dcos-adminrouter keeps ending (exit 1)',
-  ],
-])('`check` sees an Admin Router that is %s', async (state, logged, saw) => {
-  const host = fakeHost({ 'etc/systemd/system/dcos-adminrouter.service': '' })
-  const lines = [logged, 'Started Admin Router.', logged, 'Started Admin Router.']
-  host.prints('journalctl', lines.map(text => `[${uptime().toFixed(6)}] m2 systemd[1]: ${text}`).join('\n'))
-  host.prints('systemctl', state)
-  const fake = fakeContext()
-  fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
+  test.each([
+    ['is not installed', {}],
+    ['is not meant to run', { 'dcos-etcd': skipped, 'dcos-adminrouter': skipped }],
+  ])('that %s as absent', async (_, shown) => {
+    expect(await check(shown, 0)).toMatchObject([{ healthy: true, saw: 'this cluster has no etcd' }, { healthy: true }])
+  })
 
-  const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+  test.each([
+    ['keeps crashing', 'ActiveState=activating', 2, 'keeps ending (exit 2)', undefined],
+    ['is up between two crashes', `NRestarts=2\n${young}\nActiveState=active`, 2, 'keeps ending (exit 2)', undefined],
+    ['has failed', 'ActiveState=failed', undefined, 'is stopped', undefined],
+    ['systemd is silent about', '', 2, "can't be checked (no answer from systemctl)", true],
+    ['has no journal', 'ActiveState=activating', undefined, "can't be checked (no answer from journalctl)", true],
+  ])('that %s', async (_, shown, crashes, message, unknown) => {
+    const [etcd, noOthers] = await check({ 'dcos-etcd': shown }, crashes)
+    const [noEtcd, others] = await check(
+      { 'dcos-etcd': steady, 'dcos-net': steady, 'dcos-adminrouter': shown },
+      crashes,
+    )
 
-  expect(checks.find(({ id }) => id === 'services-run')).toMatchObject({ saw, healthy: state === 'active' })
-  expect(checks.find(({ id }) => id === 'etcd-runs')).toMatchObject({ healthy: true })
+    expect([etcd, others].map(result => [result?.healthy, result?.saw, result?.unknown])).toEqual([
+      [false, `m2: dcos-etcd ${message}`, unknown],
+      [false, `m2: dcos-adminrouter ${message}`, unknown],
+    ])
+    expect([noOthers?.healthy, noEtcd?.healthy]).toEqual([true, true])
+  })
 })

@@ -111,13 +111,14 @@ test.each([
   ['is not installed', undefined, [], []],
   ['has crashed once', 'activating', ['main'], []],
   ['keeps crashing', 'activating', ['main', 'main'], [{ isStopped: false, exit: { exitCount: 2 } }]],
+  ['is up between two crashes', 'active', ['main', 'main'], [{ isStopped: false, exit: { exitCount: 2 } }]],
   ['waits for other units', 'activating', ['control', 'control'], []],
 ])('a further unit that %s', (_, state, ends, failing) => {
   const host = fakeHost({ ...master, ...(state && { 'etc/systemd/system/dcos-net.service': '' }) })
   const entry = (text: string) => `[${(uptime() - 1).toFixed(6)}] a1 systemd[1]: ${text}`
   const journal = ends.flatMap(which => ['Starting D...', `d.service: ${which} process exited, code=exited status=1`])
   host.prints('journalctl', journal.map(entry).toReversed().join('\n'))
-  host.prints('systemctl', state ?? 'failed', 'is-active')
+  host.prints('systemctl', `ActiveState=${state ?? 'failed'}\n`, 'dcos-net')
 
   const { failingUnits } = parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)
 

@@ -368,15 +368,19 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     isFalse(
       'etcd has stopped on m2',
       'm2',
-      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd failed'] }),
+      set('m2', { electionSays: ['wanted dcos-etcd=yes', 'uptime=9000', 'other=dcos-etcd failed'] }),
     ),
     isFalse(
       'etcd keeps crashing on m2',
       'm2',
-      set('m2', { electionSays: ['etcd=yes', 'uptime=9000', 'other=dcos-etcd active', ...etcdCrashes] }),
+      set('m2', { electionSays: ['wanted dcos-etcd=yes', 'uptime=9000', 'other=dcos-etcd active', ...etcdCrashes] }),
     ),
     noAnswer('the script times out on m2', 'm2', onScript('m2', masterElectionScript)),
-    // The script prints the same if `systemctl is-active` times out.
+    noAnswer(
+      'systemd does not answer on m2',
+      'm2',
+      set('m2', { electionSays: ['wanted dcos-etcd=yes', 'uptime=9000', 'other=dcos-etcd unknown'] }),
+    ),
     isFalse('only m2 has no unit of etcd, or a masked one', 'm2', set('m2', { electionSays: [] })),
   ],
   'preflight/hosts-ready': [

@@ -51,7 +51,7 @@ function createScene(): Scene {
   for (const name of masters)
     Object.assign(fake.node(name), {
       etcd: { exit: 0, stdout: `${JSON.stringify({ members })}\n` },
-      electionSays: ['etcd=yes', 'uptime=9000'],
+      electionSays: ['wanted dcos-etcd=yes', 'uptime=9000'],
       hostSays: ['iam=0'],
       overlayRecovered: 1,
       streams: [{ word: zookeeperCopyScript, next: () => Readable.from([getZookeeperFiles()]) }],
