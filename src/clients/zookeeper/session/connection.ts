@@ -172,6 +172,9 @@ export class SessionConnection {
     const pendingRequest: PendingRequest = {
       sentAt,
       fail: zookeeperFailure => {
+        // A slow server has answered a handshake that we had given up. Only a new one moves the session back, and old
+        // servers don't hang up after a multi (ZOOKEEPER-2886). Dropping fails this request, too.
+        if (zookeeperFailure.code === zookeeperErrorCodes.sessionMoved) return this.socketClient.drop('session moved')
         removePendingRequest()
         const error = this.#end ?? toZookeeperError(zookeeperFailure.code, label, this.socketClient.closeReason)
         reject(error)

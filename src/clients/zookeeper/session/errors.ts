@@ -70,6 +70,7 @@ export const zookeeperErrorCodes = {
   notEmpty: -111,
   sessionExpired: -112,
   authFailed: -115,
+  sessionMoved: -118,
   loginRequired: -124,
 } as const
 
@@ -130,7 +131,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     ],
   ],
   [zookeeperErrorCodes.authFailed, ['authentication failed', suggesting(checkDigest, AuthFailedError)]],
-  [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
+  [zookeeperErrorCodes.sessionMoved, ['that the session has moved to another server (SessionMoved)', tryAgain]],
   [
     -119,
     [

@@ -154,19 +154,31 @@ test('an answer to another request, or one that ends too early, drops the line',
   expect(session.state).toEqual({ kind: 'connected', serverName: 'm3' })
 })
 
-test('an error code that the library does not know has words, and keeps the line', async () => {
-  const strange: Behaviour = (chunk, socket, count) => {
+const answerWith =
+  (errorCode: number): Behaviour =>
+  (chunk, socket, count) => {
     if (count === 0) return void socket.write(grant(timeoutMs))
     const reply = Buffer.alloc(20)
     reply.writeInt32BE(16, 0)
     reply.writeInt32BE(chunk.readInt32BE(4), 4)
-    reply.writeInt32BE(-118, 16)
+    reply.writeInt32BE(errorCode, 16)
     socket.write(reply)
   }
-  const { session } = await open([await server('m1', strange)])
-  await expect(session.create('/a', Buffer.alloc(0), 'persistent')).rejects.toThrow(/create \/a: .*SessionMoved/)
-  await expect(session.exists('/a')).rejects.toThrow(/SessionMoved/)
+
+test('an error code that the library does not know has words, and keeps the line', async () => {
+  const { session } = await open([await server('m1', answerWith(-119))])
+  await expect(session.create('/a', Buffer.alloc(0), 'persistent')).rejects.toThrow(/create \/a: .*NotReadOnly/)
+  await expect(session.exists('/a')).rejects.toThrow(/NotReadOnly/)
   expect(session.state).toEqual({ kind: 'connected', serverName: 'm1' })
+})
+
+test('a server that says that the session has moved is left, as ZooKeeper 3.4 would say so for ever', async () => {
+  const { session } = await open([await server('m1', answerWith(-118)), await server('m2', willing)])
+
+  await thrownBy(ZookeeperConnectionLostError, session.multi([{ check: '/', version: -1 }]))
+
+  expect(await session.exists('/')).toBeUndefined()
+  expect(session.state).toEqual({ kind: 'connected', serverName: 'm2' })
 })
 
 test('a frame cut in two by a lost line does not spoil the next line', async () => {
