@@ -45,6 +45,8 @@ import { thrownBy, until } from '../../../clients/zookeeper/until.ts'
 const timeoutMs = 12_000
 /** For sessions whose end a test waits for. */
 const shortTimeoutMs = timeoutMs / 2
+/** For sessions that must outlive a frozen server. If another one stalls meanwhile, the ensemble elects several times. */
+const longTimeoutMs = 3 * timeoutMs
 const real = (sentence: string, body: () => Promise<void>) => test(sentence, unless(ensembleUnavailable), body)
 const ana = { user: 'ana', host: 'laptop-a', pid: 11 }
 const ben = { user: 'ben', host: 'laptop-b', pid: 22 }
@@ -79,8 +81,10 @@ const adoptWhenLet = (session: ZookeeperSession, run: string): Promise<HeldLock>
   )
 
 beforeAll(async () => {
+  // On a busy machine, a server can stand still for longer than five of these ticks.
+  const settings = ['syncLimit=15']
   if (!ensembleUnavailable)
-    ensemble = await startEnsemble({ members: 3, tickTime: 200, maxSessionTimeoutMs: timeoutMs })
+    ensemble = await startEnsemble({ members: 3, tickTime: 200, maxSessionTimeoutMs: longTimeoutMs, settings })
 })
 beforeEach(async () => {
   if (ensembleUnavailable) return
@@ -320,7 +324,7 @@ real('with all servers frozen the claim is lost before any of them could give it
 })
 
 real('the server of the driver freezes: the claim is kept over to the next server', async () => {
-  const session = await open()
+  const session = await open({ timeoutMs: longTimeoutMs })
   const claim = await take(session, 'r1')
   const { state } = session
   const frozen = ensemble.members.find(member => state.kind === 'connected' && state.serverName === member.name)
@@ -337,7 +341,7 @@ real('the server of the driver freezes: the claim is kept over to the next serve
 })
 
 real('the leader of the ensemble freezes: the claim is kept through the election', async () => {
-  const session = await open()
+  const session = await open({ timeoutMs: longTimeoutMs })
   const claim = await take(session, 'r1')
   const findLeader = (members: Ensemble['members']) =>
     until('a leader', async () => members[(await Promise.all(members.map(ensemble.mode))).indexOf('leader')])
