@@ -44,7 +44,8 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await putApp(lab, '/theirs', { ...app, instances: 0 })
     expect(await type(`${recover} --plan`, 10)).toContain('holds apps of another cluster: /theirs')
     await deleteApp(lab, '/theirs')
-    expect(await type(`${recover} --plan`, 10)).toContain('does not know 1 task of /unknown')
+    expect(await type(`${recover} --plan`)).toMatch(/can't start now.*does not know 1 task of \/unknown/)
+    expect(await type(`${recover} --confirm lab`, 10)).toContain('--accept end-newer-tasks')
     const accepted = `${recover} --accept end-newer-tasks`
     expect(await type(`${accepted} --plan`)).toContain('An empty Marathon has registered as framework')
 
@@ -77,7 +78,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await type('run abandon --reason test')
     expect(await versionOn(lab, node)).toBe('2.2.1')
 
-    expect(await type(`recover ${backup} --plan`, 10)).toContain('--accept lose-newer-data')
+    expect(await type(`recover ${backup} --confirm lab`, 10)).toContain('--accept lose-newer-data')
     expect(await type(`${recover} --plan`)).toContain('DC/OS documents no downgrade')
     await type(`${recover} --confirm lab`)
 
