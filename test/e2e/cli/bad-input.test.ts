@@ -247,7 +247,7 @@ describe('bad input on the lab', unless(why), () => {
         ['masters.json', /("order": "by-rank",\s+"atMost": )1/, '$13', usage, 'nodes by rank go one at a time'],
         [
           'agents.json',
-          /("order": "as-listed",\s+"atMost": )1/,
+          /("title": "Agents",\s+"atMost": )1/,
           '$13',
           refused,
           'agents: at most is 3 in the plan, and would be 1 now',
