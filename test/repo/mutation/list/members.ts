@@ -423,7 +423,7 @@ export const memberMutations: readonly Mutation[] = [
     find: "if (answer === 'no')",
     replace: 'if (false)',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
-    testTitle: 'have no vote',
+    testTitle: 'without digests are compared',
   },
   {
     name: 'files/vote',

@@ -89,6 +89,9 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect((await backUp(open({ zk1: doubtful }, { hasLogin: false }), ['zk1'])).content).toMatchObject({
       notComparedWithServer: expect.any(String),
     })
+    // These files are exact and have no digest, so only the comparison keeps them out of a backup.
+    const { tree, content } = await backUp(open({ zk1: doubtful }), all)
+    expect([tree.get('/app/setting'), content]).toMatchObject(['new', { from: 'zk2' }])
   })
 
   test('that are incomplete have no vote, are not backed up, and keep their server running', async () => {
