@@ -69,6 +69,13 @@ describe('tasks in Docker', unless(labUnavailable({ s3: false }) ?? realMesosMis
     expect(await listContainers()).toEqual(before)
   })
 
+  // Before the next test ends a young task. That counts as a crash, and no run waits for an app that is crashing.
+  test('with a drain, the app survives a restart of Docker', async () => {
+    await expectExit(operator, 0, maintain('a1', '--command', 'systemctl restart docker'))
+
+    expect(await listContainers()).toHaveLength(2)
+  })
+
   test('--keep-tasks pauses at the first agent whose tasks a restart of Docker has ended', async () => {
     const [, onSecondAgent] = await listContainers()
     const restartDocker = maintain('--agents', '--keep-tasks', '--command', 'systemctl restart docker')
@@ -80,12 +87,6 @@ describe('tasks in Docker', unless(labUnavailable({ s3: false }) ?? realMesosMis
     expect(await listContainers()).toContain(onSecondAgent)
     await expectExit(operator, 0, ['run', 'abandon', '--reason', 'a test'])
     await expect.poll(listContainers, soon).toHaveLength(2)
-  })
-
-  test('with a drain, the app survives a restart of Docker', async () => {
-    await expectExit(operator, 0, maintain('a1', '--command', 'systemctl restart docker'))
-
-    expect(await listContainers()).toHaveLength(2)
   })
 
   test('disk --prune deletes nothing that a container needs, running or stopped', async () => {
