@@ -40,7 +40,7 @@ export async function tellEnsembleStory(lab: Lab): Promise<void> {
   })
   await writeTo(old, create('/solr'), create('/solr/collections'), create(collection, '{"configName":"books"}'))
   await type('dcosctl init --zookeeper zk1 --name solr')
-  await addSettings(workstation)
+  await addSettings(lab, workstation)
   await type('dcosctl check')
   if (canUpgrade) await showUpgrade(old, workstation)
 
@@ -111,14 +111,15 @@ function availableVersion(): LayoutOptions['version'] {
   }
 }
 
-async function addSettings({ cwd, clusterFile }: Workstation): Promise<void> {
+async function addSettings({ description }: Lab, { cwd, clusterFile }: Workstation): Promise<void> {
+  const withoutTrials = 'upgrade: { trialStart: if-possible } # these hosts have no namespaces\n'
   const settings = `
 store: { directory: ${join(cwd, 'backups')} }
 encryption: none
 zookeeper: { auth: { file: ${join(cwd, 'zk-auth')} } }
 checks: { limits: { disk-space: 0 } } # the hosts share this machine's disk
 patience: { master: { every: 1s, steady: 2s } }
-`
+${description.light ? withoutTrials : ''}`
   log(`dcosctl has found the members, their units and their folders by itself. It still
 has to know where backups go, and the password for znodes with an ACL:
 
