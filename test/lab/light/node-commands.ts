@@ -181,17 +181,27 @@ async function systemdRun(systemd: SimulatedSystemd, args: readonly string[], is
   return { ...said(values.quiet ? '' : `Running as unit: ${name}\n`), onStderr: true }
 }
 
-function journalctl({ place, units }: SimulatedSystemd, args: readonly string[]): Answer {
+/** With times, it prints only systemd's own messages, and without them only the units' output. */
+function journalctl(systemd: SimulatedSystemd, args: readonly string[]): Answer {
+  const { place, units } = systemd
   const { values } = parseArgs({
     args: [...args],
     options: {
       unit: { type: 'string', short: 'u' },
       lines: { type: 'string', short: 'n' },
       boot: { type: 'boolean', short: 'b' },
+      output: { type: 'string' },
+      reverse: { type: 'boolean' },
+      quiet: { type: 'boolean' },
       'no-pager': { type: 'boolean' },
     },
   })
   const wanted = values.unit === undefined ? units.map(({ name }) => name) : [withType(values.unit)]
+  if (values.output !== undefined) {
+    if (values.output !== 'short-monotonic') return refused(`Unknown output format "${values.output}".`)
+    const messages = wanted.flatMap(name => systemd.listMessages(name)).map(message => `${message}\n`)
+    return said((values.reverse ? messages.toReversed() : messages).join(''))
+  }
   const text = wanted.map(name => unlessMissing(() => readFileSync(join(place.logs, `${name}.log`), 'utf8')) ?? '')
   const lines = text.join('').split('\n')
   return said(lines.slice(values.lines === undefined ? 0 : -Number(values.lines) - 1).join('\n'))

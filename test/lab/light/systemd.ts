@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { closeSync, existsSync, openSync } from 'node:fs'
+import { uptime } from 'node:os'
 import { join } from 'node:path'
 import { exitStatus } from '../command.ts'
 import { inNode } from './in-node.ts'
@@ -36,6 +37,7 @@ export interface Place {
 export class SimulatedSystemd {
   readonly place: Place
   readonly #units = new Map<string, Unit>()
+  readonly #messages = new Map<string, string[]>()
 
   constructor(place: Place) {
     this.place = place
@@ -70,6 +72,15 @@ export class SimulatedSystemd {
         .map(file => `${file} (ignore_errors=yes)`)
         .join('\nEnvironmentFiles='),
     }
+  }
+
+  /** What systemd itself has logged about a service, oldest first, as `--output=short-monotonic` prints it. */
+  listMessages(name: string): readonly string[] {
+    return this.#messages.get(name) ?? []
+  }
+
+  #log({ name }: Unit, text: string): void {
+    this.#messages.getOrInsert(name, []).push(`[${uptime().toFixed(6)}] node systemd[1]: ${text}`)
   }
 
   /** Ends once the unit has started. Answers why it has not. */
@@ -115,6 +126,7 @@ export class SimulatedSystemd {
     if (!service) return `Unit ${unit.name} not found.`
     if (this.#isSkipped(service)) return undefined
     become(unit, 'activating', 'start')
+    this.#log(unit, `Starting ${unit.name}...`)
     for (const required of service.requires)
       if (await this.start(required)) {
         this.#rest(unit)
@@ -162,8 +174,10 @@ export class SimulatedSystemd {
   }
 
   /** What becomes of a service whose process has ended by itself. Answers why that is a failure. */
-  async #hasEnded(unit: Unit, service: Service, exit: number, child = unit.process): Promise<string | undefined> {
+  async #hasEnded(unit: Unit, service: Service, exit: number, main?: ChildProcess): Promise<string | undefined> {
+    const [child, which] = main ? [main, 'Main'] : [unit.process, 'Control']
     if (unit.process !== child || unit.active === 'deactivating') return undefined
+    if (exit !== 0) this.#log(unit, `${unit.name}: ${which} process exited, code=exited, status=${exit}`)
     if (child?.pid !== undefined) await endFamily(child.pid, stopSeconds)
     unit.process = undefined
     if (service.restartAfter !== undefined) {
@@ -183,6 +197,7 @@ export class SimulatedSystemd {
     if (unit.active === 'failed') return
     const pid = unit.process?.pid
     become(unit, 'deactivating', 'stop-sigterm')
+    this.#log(unit, `Stopping ${name}...`)
     if (pid !== undefined) await endFamily(pid, stopSeconds)
     unit.process = undefined
     this.#rest(unit)
