@@ -26,8 +26,9 @@ export async function tellStory(lab: Lab): Promise<void> {
   await type('dcosctl backup && dcosctl backup verify')
 
   log(`We have added the new version's script and short time limits to ${basename(clusterFile)}.
-The plan of the upgrade begins with a summary:`)
-  await type('dcosctl upgrade --plan --out plan.json >plan.txt && sed /^Takes/q plan.txt')
+The upgrade's plan says whether it can start, the way back, and the time:`)
+  await type('dcosctl upgrade --plan --out plan.json >plan.txt')
+  await type("sed -n '1p; /^Way back/,/^Takes/p' plan.txt")
   const broken = await firstToGo(join(cwd, 'plan.json'))
   const fault = 'registrar-does-not-recover'
   log(`Now something goes wrong: after its upgrade, ${broken} will not recover its registry.`)
