@@ -15,7 +15,7 @@ import { findInvalidFlags } from './mesos-problems.ts'
 import { resolveMesosStart } from './mesos-start.ts'
 import { HostProbes } from './probes.ts'
 import type { StartProblem } from './problem.ts'
-import { findUnitProblems } from './unit-problems.ts'
+import { findUnitStartProblems } from './unit-problems.ts'
 import { mesosUnitNames, type NodeUnits, parseUnitStarts, type Setting, unitStartsScript } from './units.ts'
 
 export interface NextStart extends NodeUnits {
@@ -80,7 +80,7 @@ export async function findStartProblems(
   const invalidFlagProblems = findInvalidFlags(mesos)
   const [mesosProblems, ...unitProblems] = await Promise.all([
     invalidFlagProblems.length > 0 ? invalidFlagProblems : findMesosProblems(),
-    ...units.map(unit => findUnitProblems(mesos.probes, unit, reinstalls)),
+    ...units.map(unit => findUnitStartProblems(mesos.probes, unit, reinstalls)),
   ])
   // The flags of a unit that is masked or lacks a file are wrong only for that reason.
   const isMesosUnitBroken = mesos.unit.get('LoadState') !== 'loaded' || mesos.unit.missingFiles.length > 0

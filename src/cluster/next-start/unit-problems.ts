@@ -18,7 +18,7 @@ import { adoptRunningVariables, hasPathChanged, hasUnitChanged, hasVariableChang
 import { mesosUnitNames, type RunningProcess, type UnitStart } from './units.ts'
 
 /** @param willDaemonReload true if systemd reads the unit files again before the start, as it does in an upgrade */
-export async function findUnitProblems(
+export async function findUnitStartProblems(
   hostProbes: HostProbes,
   unit: UnitStart,
   willDaemonReload: boolean,

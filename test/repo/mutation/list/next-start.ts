@@ -17,7 +17,7 @@ export const nextStartMutations: readonly Mutation[] = [
     name: 'next-start/units',
     rule: "No node is stopped whose units can't start.",
     file: 'src/cluster/next-start/next-start.ts',
-    find: 'findUnitProblems(mesos.probes, unit, reinstalls)',
+    find: 'findUnitStartProblems(mesos.probes, unit, reinstalls)',
     replace: '[]',
     tests: canStart,
   },
