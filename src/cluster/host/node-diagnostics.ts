@@ -5,7 +5,7 @@ import { parseCertificateBundle } from '../dcos/host-facts.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
 import { parseContainerDiagnostics, type ServiceProcessDiagnostics } from './container-diagnostics.ts'
-import { type FailingUnit, parseFailingUnits } from './other-units.ts'
+import { type OtherUnits, parseOtherUnits } from './other-units.ts'
 import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
 import { exitWindowSeconds, journalVariables, parseUnitJournal } from './unit-journal.ts'
 
@@ -34,7 +34,7 @@ export interface SystemdUnitDiagnostics extends ServiceProcessDiagnostics {
   readonly emptyLog?: string | undefined
 }
 
-export interface NodeDiagnostics {
+export interface NodeDiagnostics extends Partial<OtherUnits> {
   /** The node's clock, in seconds since the epoch. */
   readonly now: number | undefined
   /** Set if a recovery keeps services of this master stopped. */
@@ -45,8 +45,6 @@ export interface NodeDiagnostics {
   /** Free bytes in /root, if ZooKeeper's disk is full. */
   readonly rootFreeBytes: number
   readonly units: readonly SystemdUnitDiagnostics[]
-  /** The units besides `units` that should run, and don't. */
-  readonly failingUnits?: readonly FailingUnit[]
   /** The expiry time of the longest-lived certificate in each file, in ISO 8601. */
   readonly certificates: readonly { readonly path: string; readonly expiresAt: string }[]
 }
@@ -75,7 +73,7 @@ export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: str
       }),
     })),
     units: diagnosedServices.flatMap(service => parseUnitEvidence(service, parsedOutput, redact) ?? []),
-    failingUnits: parseFailingUnits(parsedOutput, redact),
+    ...parseOtherUnits(parsedOutput, redact),
     certificates: listPathsWithPrefix('certificate').flatMap(certificatePath => {
       const latestExpiryIso = parseCertificateBundle(getValue(`certificate ${certificatePath}`) ?? '')
         .map(certificate => certificate.expiresAt.toISOString())

@@ -4,45 +4,56 @@ import type { Problem } from '../../base/findings.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 import { type ProcessExit, parseUnitJournal } from './unit-journal.ts'
 
-export interface FailingUnit {
+interface FailingUnit {
   readonly unit: string
   readonly isStopped: boolean
   readonly exit: ProcessExit | undefined
 }
 
+export interface UncheckedUnit {
+  readonly unit: string
+  readonly silentProgram: 'systemctl' | 'journalctl'
+}
+
+export interface OtherUnits {
+  /** Those that are stopped, or whose process has ended repeatedly. */
+  readonly failingUnits: readonly FailingUnit[]
+  /** Those that may run or not. */
+  readonly uncheckedUnits: readonly UncheckedUnit[]
+}
+
 /** At a boot, units are inactive until those before them have started. */
 const bootSeconds = 240
 
-/** Returns the units that are not known to run steadily. */
-const listSuspectUnits = ({ getValues }: KeyValues) =>
-  getValues('other')
-    .slice(0, 20)
-    .flatMap(unitStateLine => {
-      const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitStateLine) ?? []
-      return unit === undefined ? [] : [{ unit, activeState, journalLines: getValues(`journal ${unit}`) }]
-    })
-
-/** Returns the units that are stopped, or whose process has ended repeatedly. */
-export function parseFailingUnits(report: KeyValues, redact: (logText: string) => string): readonly FailingUnit[] {
-  const uptimeSeconds = Number(report.getValue('uptime')) || 0
-  return listSuspectUnits(report).flatMap(({ unit, activeState, journalLines }) => {
+export function parseOtherUnits({ getValue, getValues }: KeyValues, redact: (logText: string) => string): OtherUnits {
+  const uptimeSeconds = Number(getValue('uptime')) || 0
+  const failingUnits: FailingUnit[] = []
+  const uncheckedUnits: UncheckedUnit[] = []
+  for (const unitStateLine of getValues('other').slice(0, 20)) {
+    const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitStateLine) ?? []
+    if (unit === undefined) continue
+    const journalLines = getValues(`journal ${unit}`)
     const { exit } = parseUnitJournal(journalLines, uptimeSeconds, redact)
     const isStopped = activeState === 'failed' || (activeState === 'inactive' && uptimeSeconds > bootSeconds)
-    return isStopped || (exit && exit.exitCount > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
-  })
+    if (isStopped || (exit && exit.exitCount > 1 && !exit.mayBeWaiting)) failingUnits.push({ unit, isStopped, exit })
+    else if (activeState !== 'inactive' && journalLines.length === 0)
+      uncheckedUnits.push({ unit, silentProgram: activeState === 'unknown' ? 'systemctl' : 'journalctl' })
+  }
+  return { failingUnits, uncheckedUnits }
 }
 
 export const isUnitWanted = ({ getValue }: KeyValues, unit: string): boolean => getValue(`wanted ${unit}`) !== undefined
 
+export const describeUncheckedUnit = ({ silentProgram }: UncheckedUnit): string =>
+  `can't be checked (no answer from ${silentProgram})`
+
 /** Says of each unit how it fails, or why that can't be told. Quotes nothing: the diagnosis does that, without secrets. */
 export function findUnitProblems(report: KeyValues): ReadonlyMap<string, Problem> {
+  const { failingUnits, uncheckedUnits } = parseOtherUnits(report, () => '')
   const problems = new Map<string, Problem>()
-  for (const { unit, activeState, journalLines } of listSuspectUnits(report))
-    if (activeState !== 'inactive' && journalLines.length === 0) {
-      const silentProgram = activeState === 'unknown' ? 'systemctl' : 'journalctl'
-      problems.set(unit, { message: `can't be checked (no answer from ${silentProgram})`, isUnknown: true })
-    }
-  for (const { unit, isStopped, exit } of parseFailingUnits(report, () => ''))
+  for (const { unit, isStopped, exit } of failingUnits)
     problems.set(unit, { message: isStopped ? 'is stopped' : `keeps ending (${exit?.exitText})` })
+  for (const unchecked of uncheckedUnits)
+    problems.set(unchecked.unit, { message: describeUncheckedUnit(unchecked), isUnknown: true })
   return problems
 }

@@ -4,6 +4,7 @@ import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
 import { memberCauseRules } from './members.ts'
 import { zookeeperMembersDisagreeRule } from './services.ts'
+import { unitUncheckedRule } from './units.ts'
 
 /** For each basic check, the kinds of symptoms that it detects, and the rules that find the same as it does. */
 const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
@@ -15,8 +16,8 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'marathon-connected': ['marathon', 'frameworks', 'apps', 'agents'],
   'no-deployments': ['apps', deploymentStuckRule.id],
   'one-version': ['login'],
-  'etcd-runs': [unitFailingCauseId],
-  'services-run': [unitFailingCauseId],
+  'etcd-runs': [unitFailingCauseId, unitUncheckedRule.id],
+  'services-run': [unitFailingCauseId, unitUncheckedRule.id],
   'hosts-answer': ['login'],
   'settings-as-in-file': memberCauseRules.map(({ id }) => id),
   'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],

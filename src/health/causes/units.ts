@@ -7,6 +7,7 @@ import { etcdctlPath } from '../../cluster/dcos/programs.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { createContainerSuggestion } from '../../cluster/ensemble/container/location.ts'
 import { logShowsFullHeap, logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
+import { describeUncheckedUnit } from '../../cluster/host/other-units.ts'
 import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
 import type { ProcessExit } from '../../cluster/host/unit-journal.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -217,6 +218,25 @@ const unitFailing: DiagnosisRule = {
   },
 }
 
+export const unitUncheckedRule: DiagnosisRule = {
+  id: 'unit-unchecked',
+  find(clusterEvidence) {
+    const unchecked = listInspectedNodes(clusterEvidence).flatMap(({ node, uncheckedUnits = [] }) =>
+      uncheckedUnits.map(unit => ({ ...unit, node })),
+    )
+    return [...Map.groupBy(unchecked, describeUncheckedUnit)].map(([reason, group]) => {
+      const nodes = [...new Set(group.map(({ node }) => node))]
+      const units = [...new Set(group.map(({ unit }) => unit))]
+      const command = buildSudoExecCommand(nodes, shell`systemctl status ${units[0] ?? ''}`)
+      return {
+        nodes,
+        says: `${formatShortList(units)} on ${formatShortList(nodes)} ${reason}.`,
+        next: [suggest`ask systemd yourself:  ${command}`],
+      }
+    })
+  },
+}
+
 const etcdUnhealthy: DiagnosisRule = {
   id: 'etcd-unhealthy',
   find({ unhealthyEtcdNode: node }) {
@@ -227,4 +247,4 @@ const etcdUnhealthy: DiagnosisRule = {
   },
 }
 
-export const otherUnitRules: readonly DiagnosisRule[] = [unitFailing, etcdUnhealthy]
+export const otherUnitRules: readonly DiagnosisRule[] = [unitFailing, unitUncheckedRule, etcdUnhealthy]

@@ -149,6 +149,11 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'dcos-net on m1, m3 fails each time it starts (exit 1, 4 restarts): "eaddrinuse"',
     'dcosctl node logs m1 m3 --unit dcos-net',
   ],
+  'unit-unchecked': [
+    nodes({ m2: host({ uncheckedUnits: [{ unit: 'dcos-net', silentProgram: 'systemctl' }] }) }),
+    "dcos-net on m2 can't be checked (no answer from systemctl)",
+    'systemctl status dcos-net',
+  ],
   'zookeeper-tls': [
     zookeeperOfM2({ seconds: 10 }, { trouble: "ZooKeeper on m2 can't be asked: not trusted", remedy: 'name the CA' }),
     "ZooKeeper on m2 can't be asked: not trusted",

@@ -24,11 +24,13 @@ mayHaveRestarted() {
   done
 }
 
-# Prints a line for each unit. It asks for all properties, since systemd 219 fails on one that it lacks.
+# Prints a line for each unit, in their order: the Id of an alias is another name. It asks for all properties, since
+# systemd 219 fails on one that it lacks. An empty line ends a unit, unless it is part of a command.
 showStates() {
   timeout 10 systemctl show -- "$@" 2>/dev/null | awk '
     /^(ActiveState|NRestarts|ConditionResult|(Condition|ExecMainStart)TimestampMonotonic)=/ { printf "%s ", $0 }
-    /^$/ { print }
+    /^ActiveState=/ { hasState = 1 }
+    /^$/ && hasState { print; hasState = 0 }
     END { print "" }'
 }
 

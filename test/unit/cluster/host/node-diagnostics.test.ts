@@ -125,6 +125,27 @@ test.each([
   expect(failingUnits).toMatchObject(failing)
 })
 
+test('a further unit that systemd says nothing of is unchecked', () => {
+  const host = fakeHost({ ...master, 'etc/systemd/system/dcos-net.service': '' })
+  host.prints('systemctl', '', 'dcos-net')
+
+  expect(parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)).toMatchObject({
+    failingUnits: [],
+    uncheckedUnits: [{ unit: 'dcos-net', silentProgram: 'systemctl' }],
+  })
+})
+
+test("an empty line in a unit's command does not give its state to the next unit", () => {
+  const units = { 'etc/systemd/system/dcos-net.service': '', 'etc/systemd/system/dcos-adminrouter.service': '' }
+  const host = fakeHost({ ...master, ...units })
+  const show = 'ExecStart={ path=/bin/sh ; argv[]=sh -c a\n\nb }\nActiveState=failed\n'
+  host.prints('systemctl', `${show}\n${show}`, 'dcos-net')
+
+  const { failingUnits } = parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)
+
+  expect(failingUnits?.map(({ unit }) => unit).toSorted()).toEqual(['dcos-adminrouter', 'dcos-net'])
+})
+
 test('a disk without inodes is told from one without space', () => {
   const host = fakeHost()
   const table = (free: number, mount: string) => `echo 'Filesystem Size'; echo '/dev/a 900000 1 ${free} 1% ${mount}'`
