@@ -45,7 +45,7 @@ export function parseOtherUnits({ getValue, getValues }: KeyValues, redact: (log
 export const isUnitWanted = ({ getValue }: KeyValues, unit: string): boolean => getValue(`wanted ${unit}`) !== undefined
 
 export const describeUncheckedUnit = ({ silentProgram }: UncheckedUnit): string =>
-  `can't be checked (no answer from ${silentProgram})`
+  `can't be checked (${silentProgram} shows nothing)`
 
 /** Says of each unit how it fails, or why that can't be told. Quotes nothing: the diagnosis does that, without secrets. */
 export function findUnitProblems(report: KeyValues): ReadonlyMap<string, Problem> {

@@ -221,19 +221,24 @@ const unitFailing: DiagnosisRule = {
 export const unitUncheckedRule: DiagnosisRule = {
   id: 'unit-unchecked',
   find(clusterEvidence) {
-    const unchecked = listInspectedNodes(clusterEvidence).flatMap(({ node, uncheckedUnits = [] }) =>
-      uncheckedUnits.map(unit => ({ ...unit, node })),
+    const findings = listInspectedNodes(clusterEvidence).flatMap(({ node, uncheckedUnits = [] }) =>
+      [...Map.groupBy(uncheckedUnits, describeUncheckedUnit)].map(([reason, group]) => ({
+        node,
+        reason,
+        units: group.map(({ unit }) => unit),
+      })),
     )
-    return [...Map.groupBy(unchecked, describeUncheckedUnit)].map(([reason, group]) => {
-      const nodes = [...new Set(group.map(({ node }) => node))]
-      const units = [...new Set(group.map(({ unit }) => unit))]
-      const command = buildSudoExecCommand(nodes, shell`systemctl status ${units[0] ?? ''}`)
-      return {
-        nodes,
-        says: `${formatShortList(units)} on ${formatShortList(nodes)} ${reason}.`,
-        next: [suggest`ask systemd yourself:  ${command}`],
-      }
-    })
+    return [...Map.groupBy(findings, ({ reason, units }) => [reason, ...units].join(' ')).values()].flatMap(same =>
+      same.slice(0, 1).map(({ reason, units }) => {
+        const nodes = same.map(({ node }) => node)
+        const command = buildSudoExecCommand(nodes, shell`systemctl status ${units[0] ?? ''}`)
+        return {
+          nodes,
+          says: `${formatShortList(units)} on ${formatShortList(nodes)} ${reason}.`,
+          next: [suggest`ask systemd yourself:  ${command}`],
+        }
+      }),
+    )
   },
 }
 

@@ -151,7 +151,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   ],
   'unit-unchecked': [
     nodes({ m2: host({ uncheckedUnits: [{ unit: 'dcos-net', silentProgram: 'systemctl' }] }) }),
-    "dcos-net on m2 can't be checked (no answer from systemctl)",
+    "dcos-net on m2 can't be checked (systemctl shows nothing)",
     'systemctl status dcos-net',
   ],
   'zookeeper-tls': [
@@ -689,6 +689,14 @@ test('what a paused restore or recovery is repairing is no cause', () => {
   const evidence = { ...masters({ m1: { mesos: down }, m2: { mesos: down } }), ...nodes({ m1: stopped, m2: stopped }) }
 
   expect(ids({ ...evidence, ...pausedAtGate('all') })).toEqual(['run'])
+})
+
+test('a unit is called unchecked only on the nodes where it is', () => {
+  const unchecked = (...units: string[]) =>
+    host({ uncheckedUnits: units.map(unit => ({ unit, silentProgram: 'journalctl' })) })
+
+  expect(ids(nodes({ m1: unchecked('dcos-net'), m2: unchecked('dcos-net') }))).toHaveLength(1)
+  expect(ids(nodes({ m1: unchecked('dcos-net'), m2: unchecked('dcos-net', 'dcos-etcd') }))).toHaveLength(2)
 })
 
 test('a failing unit is a cause beside a paused run, unless the run may have stopped it', () => {

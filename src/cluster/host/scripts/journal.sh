@@ -13,6 +13,15 @@ journal() {
       ++n <= 40 || ($0 ~ known && ++extra <= 15) { print name "=" substr($0, 1, 2000) }'
 }
 
+newestEntry() { timeout 3 journalctl --quiet --no-pager --boot --output=short-monotonic --lines=1 "$@" 2>/dev/null; }
+
+# isQuiet UNIT: the journal works, and has rotated since the unit last started or said anything.
+isQuiet() {
+  newest=$(newestEntry -u "$1") || return
+  case $newest in '['*) return 1 ;; esac
+  newestEntry --system | grep -q '^[[]'
+}
+
 # mayHaveRestarted PROPERTIES: is about an active unit. systemd 219 counts no restarts.
 mayHaveRestarted() {
   : "${up?}" "${youngSeconds?}"
@@ -55,7 +64,9 @@ sayOtherUnits() {
     esac
     say "wanted $other" yes
     [ "$state" != active ] || mayHaveRestarted "$properties" || continue
+    entries=$([ "$state" = unknown ] || journal "$other" "journal $other")
+    if [ -z "$entries" ] && [ "$state" = active ] && isQuiet "$other"; then continue; fi
     say other "$other $state"
-    [ "$state" = unknown ] || journal "$other" "journal $other"
+    [ -z "$entries" ] || printf '%s\n' "$entries"
   done
 }

@@ -167,7 +167,7 @@ describe('`check` sees a unit', () => {
   const steady = 'NRestarts=0\nActiveState=active'
 
   /** @param shown what systemctl prints of each installed unit */
-  async function check(shown: Record<string, string>, crashes: number | undefined) {
+  async function check(shown: Record<string, string>, crashes: number | undefined, journalctl?: string) {
     const host = fakeHost(
       Object.fromEntries(Object.keys(shown).map(unit => [`etc/systemd/system/${unit}.service`, ''])),
     )
@@ -175,6 +175,7 @@ describe('`check` sees a unit', () => {
     const journal = crashes === undefined ? [] : [...Array(crashes).fill(crash).flat(), 'Started it.']
     const entries = journal.map(text => `[${uptime().toFixed(6)}] m2 systemd[1]: ${text}`)
     host.prints('journalctl', entries.toReversed().join('\n'))
+    if (journalctl) host.write('bin/journalctl', `#!/bin/sh\n${journalctl}\n`)
     host.prints('systemctl', `${Object.values(shown).join('\n\n')}\n`, Object.keys(shown).join(' '))
     const fake = fakeContext()
     fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
@@ -193,6 +194,18 @@ describe('`check` sees a unit', () => {
     ])
   })
 
+  const otherEntry = "echo '[1.000000] m2 sshd[7]: Accepted publickey'"
+  test.each([
+    ['has rotated since its start', `case $* in *--system*) ${otherEntry} ;; esac`, true],
+    ['keeps nothing', 'exit 0', false],
+    ['is too slow to search', `case $* in *--system*) ${otherEntry} ;; *) exit 124 ;; esac`, false],
+    ['is too slow to read', `case $* in *--lines*) ${otherEntry} ;; *) exit 124 ;; esac`, false],
+  ])('that is up after restarts, in a journal that %s', async (_, journalctl, healthy) => {
+    const [etcd] = await check({ 'dcos-etcd': `NRestarts=5\n${young}\nActiveState=active` }, undefined, journalctl)
+
+    expect([etcd?.healthy, etcd?.unknown ?? false]).toEqual([healthy, !healthy])
+  })
+
   test.each([
     ['is not installed', {}],
     ['is not meant to run', { 'dcos-etcd': skipped, 'dcos-adminrouter': skipped }],
@@ -204,8 +217,8 @@ describe('`check` sees a unit', () => {
     ['keeps crashing', 'ActiveState=activating', 2, 'keeps ending (exit 2)', undefined],
     ['is up between two crashes', `NRestarts=2\n${young}\nActiveState=active`, 2, 'keeps ending (exit 2)', undefined],
     ['has failed', 'ActiveState=failed', undefined, 'is stopped', undefined],
-    ['systemd is silent about', '', 2, "can't be checked (no answer from systemctl)", true],
-    ['has no journal', 'ActiveState=activating', undefined, "can't be checked (no answer from journalctl)", true],
+    ['systemd is silent about', '', 2, "can't be checked (systemctl shows nothing)", true],
+    ['has no journal', 'ActiveState=activating', undefined, "can't be checked (journalctl shows nothing)", true],
   ])('that %s', async (_, shown, crashes, message, unknown) => {
     const [etcd, noOthers] = await check({ 'dcos-etcd': shown }, crashes)
     const [noEtcd, others] = await check(
