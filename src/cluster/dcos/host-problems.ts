@@ -30,7 +30,9 @@ export function findLowDiskSpaceProblem({ disks }: HostFacts, minFreePercent: nu
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
   const full = disks.filter(disk => disk.freeKib * 100 < disk.totalKib * minFreePercent || isFullForZookeeper(disk))
   const isCritical = full.some(disk => disk.freeKib * 200 < disk.totalKib * minFreePercent || isFullForZookeeper(disk))
-  const message = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
+  // Each folder is measured by itself, so those of one mount may differ.
+  const freeKibByMount = new Map(full.map(({ mount, freeKib }) => [mount, freeKib]))
+  const message = [...freeKibByMount].map(([mount, freeKib]) => `${gibibytes(freeKib)} free on ${mount}`).join(' and ')
   if (full.length === 0) return undefined
   return isCritical ? message : { message, severity: 'warning' }
 }

@@ -143,6 +143,7 @@ describe('hosts-ready', () => {
   test.each<[string, string, Partial<ReturnType<FakeContext['node']>>]>([
     ['clock: not in sync', 'a1', { hostSays: ['clock=no'] }],
     ['disks: 0.3 GB free on / and 1.1 GB free on /var/lib/dcos', 'a1', { freeKib: 300_000 }],
+    ['disks: 0.2 GB free on /', 'a1', { hostSays: ['disk /opt=4000000 300000 /', 'disk /tmp=4000000 200000 /'] }],
     ['packages: interrupted while packages were replaced (install_progress)', 'm2', { swap: 'install_progress' }],
   ])('%s stops an upgrade', async (says, node, change) => {
     expect(await ask(fake => Object.assign(fake.node(node), change))).toMatchObject({
