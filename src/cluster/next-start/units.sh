@@ -7,6 +7,9 @@ cd /etc/systemd/system/dcos.target.wants || exit
 shown=$(timeout 20 systemctl show -p Id,LoadState,Restart,MainPID,User,Group,WorkingDirectory,KillMode,LimitNOFILE,NeedDaemonReload,Requires,Requisite,FragmentPath,DropInPaths,Environment,EnvironmentFiles,ExecStartPre,ExecStart *.service)
 values() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
 printf '%s\n' "$shown" | emit units
+# By itself, since systemd 219 lacks this property, and fails on it.
+# shellcheck disable=SC2035
+timeout 20 systemctl show -p Id,UnsetEnvironment *.service 2>/dev/null | emit unset
 systemctl show -p Version | emit systemd
 emit boot </proc/sys/kernel/random/boot_id
 { cut -d ' ' -f 1 /proc/uptime; date +%s.%N; } | emit clock

@@ -86,6 +86,9 @@ export function parseUnitStarts(
       deletedProgram: /^(\/.*) \(deleted\)$/.exec(programFile)?.[1],
     }
   }
+  const unsetByUnit = new Map(
+    parseShownUnits(getSection('unset')).map(({ name, get }) => [name, new Set(get('UnsetEnvironment').split(' '))]),
+  )
   const runsPermanently = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
   const runningUnitStarts = shownUnits
     .filter(unit => Number(unit.get('MainPID')) > 0 && (runsPermanently(unit) || mesosUnitNames.includes(unit.name)))
@@ -100,6 +103,9 @@ export function parseUnitStarts(
       ]
       const unitFilePaths = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ').filter(Boolean)
       const keptSettings = variableSettings.filter(([variableName, envVar]) => isVariableKept(variableName, envVar))
+      const unset = unsetByUnit.get(unit.name)
+      const isStillSet = ([name, { value }]: [string, Setting]): boolean =>
+        !unset?.has(name) && !unset?.has(`${name}=${value}`)
       const settingsPaths = [
         ...unitFilePaths,
         ...unitFilePaths.slice(1).map(dropIn => posix.dirname(dropIn)),
@@ -113,7 +119,7 @@ export function parseUnitStarts(
       return {
         ...unit,
         user: unit.get('User') || 'root',
-        variables: new Map(keptSettings),
+        variables: new Map([...new Map(keptSettings)].filter(isStillSet)),
         settingsPaths: showsEveryChange ? settingsPaths : undefined,
         missingFiles: unit.environmentFiles
           .filter(({ path, isOptional }) => !isOptional && getSections(`file ${path}`).length === 0)

@@ -82,6 +82,17 @@ describe('an agent', () => {
     })
   })
 
+  test.each([
+    ['MESOS_RECOVER', true],
+    ['OTHER MESOS_RECOVER=cleanup', true],
+    ['MESOS_RECOVER=reconnect', false],
+  ])('with a wrong variable and UnsetEnvironment=%s', async (names, well) => {
+    const unsets: Change = ({ sections }) =>
+      sections.push(['unset', `UnsetEnvironment=${names}\nId=dcos-mesos-slave.service\n`])
+
+    expect(await askAgent(all(set('MESOS_RECOVER=cleanup'), unsets))).toMatchObject({ well })
+  })
+
   test('is corrected in the file that sets the flag', async () => {
     const files = unit({
       EnvironmentFiles: [settingsFile, '/etc/agent.env'].map(path => `${path} (ignore_errors=yes)`),
