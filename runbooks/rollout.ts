@@ -141,7 +141,7 @@ function describeExcusedApps({ apps, ignoredGroups }: NonNullable<DcosPlan['watc
   )
   return omitFalse(
     excused.length > 0 &&
-      `These instances are starting, down or crashing, and count only once they are well: ${excused.join(', ')}.`,
+      `These instances are starting, down, or new after a failure, and do not count yet: ${excused.join(', ')}.`,
     ignoredGroups.length > 0 && `The apps in ${ignoredGroups.join(', ')} don't count (upgrade.ignoredGroups).`,
   ).map(stopNote)
 }
