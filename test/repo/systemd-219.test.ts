@@ -36,5 +36,6 @@ test('properties, but where the exit of systemctl is ignored', () => {
     'src/clients/ssh/scripts/steps.sh InvocationID',
     'src/cluster/dcos/scripts/host-facts.sh NRestarts',
     'src/cluster/host/scripts/diagnostics.sh NRestarts',
+    'src/cluster/next-start/units.sh UnsetEnvironment',
   ])
 })

@@ -8,7 +8,7 @@ shown=$(timeout 20 systemctl show -p Id,LoadState,Restart,MainPID,User,Group,Wor
 values() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
 printf '%s\n' "$shown" | emit units
 # By itself, since systemd 219 lacks this property, and fails on it.
-# shellcheck disable=SC2035
+# shellcheck disable=SC2035 # No unit begins with a dash.
 timeout 20 systemctl show -p Id,UnsetEnvironment *.service 2>/dev/null | emit unset
 systemctl show -p Version | emit systemd
 emit boot </proc/sys/kernel/random/boot_id
