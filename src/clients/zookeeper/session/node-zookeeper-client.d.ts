@@ -1,4 +1,4 @@
-// Types for node-zookeeper-client 1.1.3, with internals that we replace (lib/ConnectionManager.js).
+// Types for node-zookeeper-client 1.2.1, with internals that we replace (lib/ConnectionManager.js).
 declare module 'node-zookeeper-client' {
   export interface LineLike {
     write(bytes: Buffer): boolean
