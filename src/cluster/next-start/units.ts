@@ -52,7 +52,10 @@ export interface NodeUnits {
   hasEnvironmentFile(environmentFilePath: string): boolean
 }
 
-/** Returns undefined if systemd has shown no unit. */
+/** The version that has added `UnsetEnvironment=`. */
+const firstSystemdThatUnsets = 235
+
+/** Returns undefined if systemd has left one of the script's questions unanswered. */
 export function parseUnitStarts(
   output: string,
   isVariableKept: (variableName: string, variableSetting: Setting) => boolean,
@@ -64,8 +67,12 @@ export function parseUnitStarts(
     (sectionsByName.get(sectionName) ?? []).map(([, , base64Text = '']) => Buffer.from(base64Text, 'base64').toString())
   const getSection = (sectionName: string): string => getSections(sectionName)[0] ?? ''
   const shownUnits = parseShownUnits(getSection('units'))
-  if (shownUnits.length === 0) return undefined
-  const systemdVersion = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
+  const systemdVersion = Number(/\d+/.exec(getSection('systemd'))?.[0])
+  const unsetByUnit = new Map(
+    parseShownUnits(getSection('unset')).map(({ name, get }) => [name, new Set(get('UnsetEnvironment').split(' '))]),
+  )
+  const lacksUnset = systemdVersion >= firstSystemdThatUnsets && shownUnits.some(({ name }) => !unsetByUnit.has(name))
+  if (shownUnits.length === 0 || Number.isNaN(systemdVersion) || lacksUnset) return undefined
   const pidUnitMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
   const conditionLines = getSection('conditions').split('\n')
   const [uptimeSeconds, nowEpochSeconds] = getSection('clock').split('\n').map(Number.parseFloat)
@@ -86,9 +93,6 @@ export function parseUnitStarts(
       deletedProgram: /^(\/.*) \(deleted\)$/.exec(programFile)?.[1],
     }
   }
-  const unsetByUnit = new Map(
-    parseShownUnits(getSection('unset')).map(({ name, get }) => [name, new Set(get('UnsetEnvironment').split(' '))]),
-  )
   const runsPermanently = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
   const runningUnitStarts = shownUnits
     .filter(unit => Number(unit.get('MainPID')) > 0 && (runsPermanently(unit) || mesosUnitNames.includes(unit.name)))

@@ -71,6 +71,9 @@ function onCommand(socket: Socket, take: (program: string, user: string, args: r
   })
 }
 
+/** It imitates nothing that the systemd of CentOS 7 lacks, but for InvocationID. */
+const managerProperties = { Version: '219' }
+
 const withType = (name: string) => (/\.(service|timer|target)$/.test(name) ? name : `${name}.service`)
 
 async function systemctl(systemd: SimulatedSystemd, args: readonly string[], isRoot: boolean): Promise<Answer> {
@@ -93,7 +96,7 @@ async function systemctl(systemd: SimulatedSystemd, args: readonly string[], isR
     case 'show': {
       const wanted = values.property.flatMap(names => names.split(','))
       const show = (unit: string) =>
-        Object.entries(systemd.properties(unit))
+        Object.entries(unit === '' ? managerProperties : systemd.properties(unit))
           .filter(([key]) => wanted.length === 0 || wanted.includes(key))
           .map(([key, value]) => `${key}=${value}\n`)
           .join('')

@@ -88,9 +88,19 @@ describe('an agent', () => {
     ['MESOS_RECOVER=reconnect', false],
   ])('with a wrong variable and UnsetEnvironment=%s', async (names, well) => {
     const unsets: Change = ({ sections }) =>
-      sections.push(['unset', `UnsetEnvironment=${names}\nId=dcos-mesos-slave.service\n`])
+      sections.push(['systemd', 'Version=252\n'], ['unset', `UnsetEnvironment=${names}\nId=dcos-mesos-slave.service\n`])
 
     expect(await askAgent(all(set('MESOS_RECOVER=cleanup'), unsets))).toMatchObject({ well })
+  })
+
+  test.each<[string, FakeStart['sections']]>([
+    ['its version', [['systemd', '']]],
+    ['what it unsets', [['systemd', 'Version=235\n']]],
+  ])('is not taken down if systemd does not tell %s', async (_, untold) => {
+    expect(await askAgent(({ sections }) => sections.push(...untold))).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('systemd does not say how it starts the services'),
+    })
   })
 
   test('is corrected in the file that sets the flag', async () => {
