@@ -11,7 +11,7 @@ process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cach
 
 /** A fresh clone has no durations, so vitest starts the largest files first. These are small, and take minutes. */
 const longFiles =
-  /\/(released|simulation|whole-restore|member-files|lost-files|trial-data|guarantees|ensemble-next-start|smoke|recover)\.test\.ts$/
+  /\/(released|simulation|whole-restore|member-files|lost-files|trial-data|guarantees|ensemble-next-start|smoke|recover|store-other-servers)\.test\.ts$/
 
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
