@@ -97,6 +97,20 @@ test('a file that does not load, a run that breaks, and a report that was never 
   ])
 })
 
+test('a failed test is named with its error and its line', () => {
+  const stack = [
+    'AssertionError: expected 1 to be 2',
+    '    at Proxy.toBe (file:///app/node_modules/vitest/dist/index.js:10:4)',
+    '    at /app/test/a.test.ts:7:13',
+  ]
+  const path = reportOf([one('a', 'passed'), { ...one('b', 'failed'), failureMessages: [stack.join('\n')] }])
+
+  expect(summaryOf([path], { runsEverything: true }).lines).toEqual([
+    'failed: b\n  AssertionError: expected 1 to be 2\n  at /app/test/a.test.ts:7:13',
+    '1 passed, 1 failed, 0 skipped',
+  ])
+})
+
 test('a file that fails outside of its tests is named with its error', () => {
   const path = join(scratch(), 'report.json')
   const file = { name: 'a.test.ts', status: 'failed', message: 'ENOTEMPTY', assertionResults: [one('a', 'passed')] }

@@ -16,6 +16,7 @@ const report = z.object({
         z.object({
           fullName: z.string(),
           status: z.string(),
+          failureMessages: z.array(z.string()).nullish(),
           meta: z.object({ skipped: z.string().optional() }),
           tags: z.array(z.string()).optional(),
         }),
@@ -83,10 +84,19 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
   }
 }
 
+/** Returns an error's first line, and the places in the project that led to it. Of a long log, often only the end is kept. */
+function quoteError(stack = ''): readonly string[] {
+  const [message, ...rest] = stack.split('\n').map(line => line.trim())
+  const places = rest.filter(line => line.startsWith('at ') && line.includes('.ts:') && !line.includes('node_modules'))
+  return message ? [message.slice(0, 300), ...places.slice(0, 3)] : []
+}
+
 /** A file that could not be loaded, or a run that broke outside of any test, is a failure too. */
 function failuresIn({ success, testResults }: z.infer<typeof report>): readonly string[] {
   const named = testResults.flatMap(({ name, status, message, assertionResults }) => {
-    const failed = assertionResults.filter(test => test.status === 'failed').map(({ fullName }) => fullName)
+    const failed = assertionResults
+      .filter(test => test.status === 'failed')
+      .map(({ fullName, failureMessages }) => [fullName, ...quoteError(failureMessages?.[0])].join('\n  '))
     return status === 'failed' && failed.length === 0 ? [message ? `${name}: ${message}` : name] : failed
   })
   return success || named.length > 0 ? named : ['the test run itself: see its output above']
