@@ -25,7 +25,7 @@ import {
 import { loadTreeLikeServer } from '../../formats/zookeeper/loaded-tree.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { compareWithServedZnodes, findChangeMissingIn } from './served-znodes.ts'
+import { compareWithServedZnodes, findChangeMissingIn, type ServedZnodeComparison } from './served-znodes.ts'
 import { withBatchClient } from './zookeeper-batch-client.ts'
 import { NoFirstFileError, streamZookeeperHotCopy } from './zookeeper-copy.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
@@ -150,11 +150,14 @@ async function judgeFiles(subject: Subject, copy: DecodedHotCopy): Promise<Files
     : { ...verdict, digestMismatch }
 }
 
+/** The files were copied at a bad moment. */
+class CopyRaceError extends OperationError {}
+
 async function withTree<T>(files: ZookeeperDataFiles, zxid: bigint, use: (tree: DataTree) => Promise<T>): Promise<T> {
   const loaded = await loadTreeLikeServer(files, zxid)
   if ('state' in loaded) return use(loaded.state).finally(() => loaded.state.close())
   files.close?.()
-  throw new OperationError(loaded.why)
+  throw new (loaded.isRace ? CopyRaceError : OperationError)(loaded.why)
 }
 
 async function compareWithServer(
@@ -185,17 +188,29 @@ async function compareWithServer(
       return { difference, unreadable: undefined, undated: new Map(), seenAt: upTo }
     })
   })
-  const difference =
-    compared.difference ??
-    (compared.undated.size > 0
-      ? await withTree(await spillSecondCopy(await copyFiles(subject), copy.summary), compared.seenAt, later =>
-          findChangeMissingIn(later, compared.undated),
-        )
-      : undefined)
+  const difference = compared.difference ?? (await findChangeMissingInNewCopy(subject, copy, compared))
   if (difference !== undefined)
     return { answer: 'no', reason: `they lack transactions before ${formatHex(completeFrom)}: ${difference}` }
   if (compared.unreadable === undefined) return { answer: 'yes' }
   return { answer: 'unknown', reason: `dcosctl may not read ${compared.unreadable}` }
+}
+
+/** Copies the files again, to see whether they have the changes that the server had shown at `seenAt`. */
+async function findChangeMissingInNewCopy(
+  subject: Subject,
+  first: DecodedHotCopy,
+  { undated, seenAt }: Pick<ServedZnodeComparison, 'undated'> & { readonly seenAt: bigint },
+): Promise<string | undefined> {
+  if (undated.size === 0) return undefined
+  const look = async () =>
+    withTree(await spillSecondCopy(await copyFiles(subject), first.summary), seenAt, later =>
+      findChangeMissingIn(later, undated),
+    )
+  return look().catch(async (error: unknown) => {
+    if (!(error instanceof CopyRaceError)) throw error
+    await pause(settleMs, undefined, { signal: subject.signal })
+    return look()
+  })
 }
 
 /** For a server that gives no session. Its count belongs to its zxid only if that has not moved since the copy. */

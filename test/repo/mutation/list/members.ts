@@ -417,6 +417,15 @@ export const memberMutations: readonly Mutation[] = [
     testTitle: 'without digests',
   },
   {
+    name: 'files/late-log',
+    rule: 'A log that is written late hides no lost transaction.',
+    file: 'src/cluster/discovery/member-files.ts',
+    find: 'if (!(error instanceof CopyRaceError)) throw error',
+    replace: 'if (true) throw error',
+    tests: ['test/unit/cluster/discovery/member-files.test.ts'],
+    testTitle: 'without digests',
+  },
+  {
     name: 'files/backup',
     rule: 'A backup does not keep files that lack data.',
     file: 'src/backup/objects/zookeeper-files.ts',

@@ -12,6 +12,7 @@ import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.
 import { parseSrvr } from '../../../../src/clients/zookeeper/session/four-letter.ts'
 import { walkZnodes } from '../../../../src/clients/zookeeper/walk/walk.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
+import { maxZxid } from '../../../../src/formats/zookeeper/choose-files.ts'
 import { printDataFileHeadsAndTailsScript } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
@@ -113,22 +114,32 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
     return { ctx, store, seen }
   }
 
-  const fetchZxid = async () => parseSrvr(await srvr((await findLeader()).port)).zxid
+  /** Any member may be the first to apply a transaction. */
+  async function fetchLastZxid(): Promise<bigint> {
+    const fetchAll = () => Promise.all(members.map(async ({ port }) => parseSrvr(await srvr(port)).zxid))
+    return (await vi.waitFor(fetchAll, hangLimitMs)).reduce(maxZxid)
+  }
+
+  /** A member may apply a transaction before it has logged it, such as the end of a session. */
+  async function waitUntilLogged(): Promise<void> {
+    const last = Buffer.from((await fetchLastZxid()).toString(16).padStart(16, '0'), 'hex')
+    const hasLogged = (member: EnsembleMember) =>
+      listDataFiles(member).some(name => readFileSync(join(member.dataDir, 'version-2', name)).includes(last))
+    await vi.waitUntil(() => members.every(hasLogged), hangLimitMs)
+  }
 
   /** Returns the epoch, which an election that is repeated moves on by more than one. */
   async function write(work: (application: Application) => Promise<unknown>): Promise<number> {
     const application = await connectAsApplication(members)
     await work(application).finally(() => application.close())
-    return Number((await vi.waitFor(fetchZxid, hangLimitMs)) >> 32n)
+    const fetchLeaderZxid = async () => parseSrvr(await srvr((await findLeader()).port)).zxid
+    return Number((await vi.waitFor(fetchLeaderZxid, hangLimitMs)) >> 32n)
   }
 
   /** Restarting all begins a new epoch, and a new log on each. */
   async function restart(stopped: readonly EnsembleMember[] = members): Promise<void> {
     // A member that had not logged the last write would begin its next log with it.
-    const last = Buffer.from((await vi.waitFor(fetchZxid, hangLimitMs)).toString(16).padStart(16, '0'), 'hex')
-    const hasLogged = (member: EnsembleMember) =>
-      listDataFiles(member).some(name => readFileSync(join(member.dataDir, 'version-2', name)).includes(last))
-    if (stopped.length > 1) await vi.waitUntil(() => stopped.every(hasLogged), hangLimitMs)
+    if (stopped.length > 1) await waitUntilLogged()
     await Promise.all(stopped.map(member => member.kill()))
     for (const member of stopped) member.start()
     await ensemble.serving()
@@ -138,5 +149,5 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
     const modes = await Promise.all(members.map(ensemble.mode))
     return members[modes.findIndex(mode => mode === 'leader' || mode === 'standalone')] ?? findLeader()
   }
-  return { ensemble, members, open, write, restart, findLeader }
+  return { ensemble, members, open, write, restart, findLeader, waitUntilLogged }
 }

@@ -2,7 +2,10 @@
 // Whether a member's files make the tree that it serves, and what backups, gates and advice make of that.
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
+import type { Host } from '../../../../src/clients/ssh/host.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { compareMembersZnodeByZnode } from '../../../../src/cluster/discovery/compare-members.ts'
 import { findStillIncomplete } from '../../../../src/cluster/discovery/incomplete-members.ts'
 import { checkMemberFiles } from '../../../../src/cluster/discovery/member-files.ts'
@@ -21,6 +24,11 @@ const signal = new AbortController().signal
 const withoutDigests = { jvmFlags: ['-Dzookeeper.digest.enabled=false'] }
 const all = ['zk1', 'zk2', 'zk3']
 
+const withHost = (ctx: ClusterContext, host: Host): ClusterContext => ({
+  ...ctx,
+  hosts: { ...ctx.hosts, host: async () => host },
+})
+
 /** Deletes the logs of these epochs, and each snapshot that was written after one of them began. */
 const loseEpochs = (member: EnsembleMember, ...epochs: readonly number[]): Damage =>
   Object.fromEntries(
@@ -35,14 +43,16 @@ const loseEpochs = (member: EnsembleMember, ...epochs: readonly number[]): Damag
 
 describe('the files of a member', unless(ensembleUnavailable), () => {
   test('without digests are compared with the live tree where an epoch begins', async () => {
-    const { members, open, write, restart } = await startMembers(withoutDigests)
+    const { members, open, write, restart, waitUntilLogged } = await startMembers(withoutDigests)
     const member = members[0] as EnsembleMember
     const firstEpoch = await write(async ({ create }) => {
       for (const path of ['', '/queue', '/queue/done', '/setting', '/secret']) await create(`/app${path}`, 'old')
     })
     const quiet = open()
     expect(await checkMemberFiles(quiet.ctx, 'zk1')).toMatchObject({ answer: 'yes' })
-    expect(quiet.seen.sessions).toBe(firstEpoch === 1 ? 0 : 1)
+    // A member that has joined late got a snapshot of the epoch's start.
+    const isWhole = firstEpoch === 1 || listDataFiles(member).includes(`snapshot.${firstEpoch}00000000`)
+    expect(quiet.seen.sessions).toBe(isWhole ? 0 : 1)
 
     const epochs: readonly (readonly [(application: Application) => Promise<unknown>, string])[] = [
       [({ set }) => set('/app/setting', 'new'), '/app/setting is older in them'],
@@ -64,7 +74,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
         await write(async ({ create, delete: remove }) => remove(await create('/app/queue/item', '', 'sequential')))
         return host.connect(...args)
       }
-      return checkMemberFiles({ ...ctx, hosts: { ...ctx.hosts, host: async () => ({ ...host, connect }) } }, 'zk1')
+      return checkMemberFiles(withHost(ctx, { ...host, connect }), 'zk1')
     }
 
     expect(await checkWhileBusy(loseEpochs(member, 99))).toMatchObject({ answer: 'yes' })
@@ -73,6 +83,20 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
         answer: 'no',
         reason: expect.stringContaining(difference),
       })
+
+    // The log is late: when the files are copied the second time, it does not have dcosctl's own session yet.
+    await waitUntilLogged()
+    const { ctx: late } = open({ zk1: loseEpochs(member, epochNumbers[3] ?? 0) })
+    const host = await late.hosts.host('zk1')
+    const copies: Buffer[][] = []
+    const stream: typeof host.stream = async (...args) => {
+      copies.push(await Array.fromAsync(await host.stream(...args)))
+      return Readable.from(copies.at(copies.length === 2 ? 0 : -1) ?? [])
+    }
+    expect(await checkMemberFiles(withHost(late, { ...host, stream }), 'zk1')).toMatchObject({
+      answer: 'no',
+      reason: expect.stringContaining('/app/secret has an older ACL'),
+    })
 
     // Without a session, only the count of an idle server shows anything.
     const lost = loseEpochs(member, firstEpoch)
@@ -90,12 +114,13 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       notComparedWithServer: expect.any(String),
     })
     // These files are exact and have no digest, so only the comparison keeps them out of a backup.
+    // A copy of zk2 is rejected too, if its log is late.
     const { tree, content } = await backUp(open({ zk1: doubtful }), all)
-    expect([tree.get('/app/setting'), content]).toMatchObject(['new', { from: 'zk2' }])
+    expect([tree.get('/app/setting'), content]).toMatchObject(['new', { from: expect.stringMatching(/^zk[23]$/) }])
   })
 
   test('that are incomplete have no vote, are not backed up, and keep their server running', async () => {
-    const { members, open, write, restart } = await startMembers()
+    const { members, open, write, restart, waitUntilLogged } = await startMembers()
     const firstEpoch = await write(({ create }) => create('/app'))
     await restart()
     await write(({ create }) => create('/app/later'))
@@ -110,6 +135,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       )
     const repair = expect.stringMatching(/restore --only zookeeper --node zk[12]$/)
 
+    await waitUntilLogged()
     const intact = open()
     expect(await backUp(intact, all)).toMatchObject({ tree: served, absent: [] })
     expect(intact.seen).toEqual({ sessions: 0, copies: 1 })
@@ -199,13 +225,9 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     const host = await ctx.hosts.host('zk1')
     const fullHost = { ...host, run: async () => ({ exit: 0, stdout: '70000\n', stderr: '' }) }
     const action = { do: 'write-snapshot', node: 'zk1' } as const
-    await expect(
-      writeSnapshotHandler.perform(
-        action,
-        { ...ctx, hosts: { ...ctx.hosts, host: async () => fullHost } },
-        stepContext,
-      ),
-    ).rejects.toThrow('for a snapshot')
+    await expect(writeSnapshotHandler.perform(action, withHost(ctx, fullHost), stepContext)).rejects.toThrow(
+      'for a snapshot',
+    )
     await writeSnapshotHandler.perform(action, ctx, stepContext)
     await restart()
 
