@@ -100,7 +100,7 @@ export async function inspectHostForTrial(
     ...parseAssignments(readSection('defaults'), '\n'),
     ...(accountName ? Object.entries({ USER: accountName, LOGNAME: accountName, HOME: homeFolder, SHELL: shell }) : []),
   ]
-  const systemdVersion = Number(/\d+/.exec(readSection('systemd'))?.[0] ?? 219)
+  const systemdVersion = Number(/\d+/.exec(readSection('systemd'))?.[0])
   const readUnitFacts = (unitId: string): readonly UnitFacts[] =>
     parseShownUnits(readSection(`unit ${unitId}`)).map(shownUnit => ({
       ...{ unit: shownUnit, defaultEnvironment, systemdVersion, unitText: readSection(`files ${unitId}`) },
@@ -134,6 +134,7 @@ export async function inspectHostForTrial(
       zookeeperSetup.whySettingsAreUnknown ??
       (container && member.unit ? await findWhyNextContainerIsUnknown(host, container, member.unit) : undefined) ??
       (readSection('lacks').split('\n')[0] || undefined) ??
+      (Number.isNaN(systemdVersion) ? 'systemd does not answer there' : undefined) ??
       (unitFacts || process || configuredStartLine !== undefined ? shortageMessage : 'it is stopped, and has no unit'),
     isSkipExpected: unsupportedReason !== undefined || !(process || zookeeperSetup.whySettingsAreUnknown),
     usesKerberos: Number(readSection('kerberos')) > 0,

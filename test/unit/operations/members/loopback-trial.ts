@@ -116,7 +116,7 @@ export async function runTrial(
     execFileSync('sh', ['-c', withVariables(text, { ...variables, dir })], { cwd: dir, maxBuffer: 1 << 28 })
   const answers: Readonly<Record<string, (options: RunScriptOptions) => Promise<unknown>>> = {
     [script('inspect-host')]: async () =>
-      `sizes ${btoa('99999999 1 99999999 1 1')} \nunit ${btoa(unit)} zookeeper.service\n`,
+      `sizes ${btoa('99999999 1 99999999 1 1')} \nsystemd ${btoa('Version=219')} \nunit ${btoa(unit)} zookeeper.service\n`,
     [script('make-folder')]: async () => '/var/tmp/dcosctl-trial.a',
     async [script('begin')]({ args = [] }) {
       ;[dir, server, endsAtMs] = [scratch(), undefined, Number.POSITIVE_INFINITY]

@@ -44,7 +44,7 @@ async function openSite({ sections, trialStart, hasNoFolder }: Site, ends: reado
   const left = [...ends]
   const answers: Readonly<Record<string, () => string | undefined>> = {
     [script('inspect-host')]: () =>
-      Object.entries({ sizes: '99999999 1 99999999 1 1', ...sections })
+      Object.entries({ sizes: '99999999 1 99999999 1 1', systemd: 'Version=252', ...sections })
         .map(([name, text]) => `${name} ${btoa(text)} \n`)
         .join(''),
     [script('make-folder')]: () => '/var/tmp/dcosctl-trial.a',
@@ -96,6 +96,7 @@ const needsNetwork = 'state ended 1\nlog java.net.SocketException: Network is un
 describe.each<[string, Site, ...string[]]>([
   ['has too little room', { sections: { sizes: '99999999 1 500000 1 1' } }],
   ['lacks a program', { sections: { lacks: 'it has no ip' } }],
+  ['does not tell the version of its systemd', { sections: { systemd: '' } }, 'state ended 1', 'state ended 1'],
   ['can make no folder', { hasNoFolder: true }],
   ['needs the network', {}, needsNetwork],
   ['kills the trial', {}, 'state cut-short it was killed', 'state cut-short it was killed'],
