@@ -195,9 +195,10 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
   const problemsByUnit = Map.groupBy(allProblems, ({ node, problem }) => `${problem.unitName} on ${node}`)
   const lines = [...problemsByUnit].map(([unitOnNodeLabel, unitProblems]) => {
     const problemMessages = unitProblems.map(({ problem }) => problem.message)
-    return `${unitOnNodeLabel} would not start again: ${formatShortList(problemMessages, '; ')}`
+    return `${unitOnNodeLabel} would not start again: ${problemMessages.join('; ')}`
   })
   const names = allProblems.map(({ node, problem }) => `${problem.unitName} on ${node}: ${problem.message}`)
   const remedy = suggestStartFix(first.node, first.problem)
-  return { well: false, saw: formatShortList(lines, '; '), wanted, remedy, ...atThisGate(names) }
+  // None is left out, since an override accepts them all.
+  return { well: false, saw: lines.join('; '), wanted, remedy, ...atThisGate(names) }
 }

@@ -239,6 +239,15 @@ describe('an agent', () => {
     expect(await askAgent(change)).toMatchObject({ well: true })
   })
 
+  test('with many problems is told all that an override would accept', async () => {
+    const files = Array.from({ length: 7 }, (_, index) => `/lib/module${index}.so`)
+    const libraries = files.map((path, index) => ({ file: path, modules: [{ name: `module${index}` }] }))
+
+    const { saw } = await askAgent(modules(JSON.stringify({ libraries })))
+
+    expect(saw.match(/\/lib\/module\d\.so/g)).toEqual(files)
+  })
+
   test('has no password in its verdict', async () => {
     const { saw } = await askAgent(set('MESOS_MASTER=zk://ann:hunter2@zk/mesos'))
 
