@@ -23,12 +23,14 @@ export interface ScriptFlags {
 /**
  * Takes `--script-url`, else that of the cluster file if it fits `--to`, else the newest prepared bundle that does.
  * @param download tries a URL on a node
+ * @param isRehearsal it installs nothing, and so takes the newest bundle also without `--to`
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function findUpgradeScript(
   ctx: ClusterContext,
   { to, scriptUrl }: ScriptFlags,
   download: (url: string) => Promise<PinnedUpgradeScript>,
+  { isRehearsal = false } = {},
 ): Promise<PinnedUpgradeScript> {
   const pin = async (url: string): Promise<PinnedUpgradeScript> => {
     if (!webUrlSchema.safeParse(url).success) throw usageError(`${redactUrl(url)} is not an http or https URL.`)
@@ -40,7 +42,7 @@ export async function findUpgradeScript(
   if (givenUrl !== undefined && (scriptUrl !== undefined || to === undefined)) return pin(givenUrl)
   return (givenUrl === undefined ? Promise.reject(undefined) : pin(givenUrl)).catch(async (refusal: unknown) => {
     const prepared = await findPreparedScript(ctx, to)
-    if (prepared && to !== undefined) return pin(prepared.url)
+    if (prepared && (to !== undefined || isRehearsal)) return pin(prepared.url)
     throw refusal ?? noScriptError(to, prepared?.to)
   })
 }

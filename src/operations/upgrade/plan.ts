@@ -112,14 +112,14 @@ async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline[
 export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFlags): Promise<DcosPlan> {
   assertScriptIsNamed(ctx, flags)
   const masters = listMasterNames(ctx)
+  const download = (url: string) =>
+    queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url)).catch((error: unknown) => {
+      throw error instanceof AggregateError ? error.errors[0] : error
+    })
   const [agents, backupStore, upgradeScript] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
-    findUpgradeScript(ctx, flags, url =>
-      queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url)).catch((error: unknown) => {
-        throw error instanceof AggregateError ? error.errors[0] : error
-      }),
-    ),
+    findUpgradeScript(ctx, flags, download, { isRehearsal: true }),
   ])
   const riskNotes = checkUpgradePath(upgradeScript.from, upgradeScript.to).map(
     ({ name, description }) => `${description} The upgrade will need --accept ${name}.`,

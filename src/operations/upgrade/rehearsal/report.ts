@@ -1,6 +1,7 @@
 // Lists all problems that a rehearsal has found.
 
 import { DcosctlError } from '../../../base/errors.ts'
+import { redactUrl } from '../../../base/redact-url.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
@@ -11,6 +12,7 @@ import { getNoteText } from '../../../plan/notes.ts'
 import { offersOverride } from '../../../plan/override.ts'
 import { collapseNameRanges } from '../../../plan/ranges.ts'
 import type { NodeName, PartId, PlanPart } from '../../../plan/types.ts'
+import type { ScriptFlags } from '../find-script.ts'
 
 interface Problem {
   readonly part: PartId
@@ -77,8 +79,14 @@ export interface RehearsalResult {
   readonly problems: readonly Problem[]
 }
 
+/** Names the script as the operator has. A URL with a secret in it is not repeated. */
+const repeatScriptFlags = ({ to, scriptUrl }: ScriptFlags): readonly string[] => [
+  ...(to === undefined ? [] : ['--to', to]),
+  ...(scriptUrl === undefined ? [] : ['--script-url', redactUrl(scriptUrl) === scriptUrl ? scriptUrl : 'URL']),
+]
+
 /** Builds the report of a rehearsal that has run all its steps and gates. */
-export function reportRehearsal(runState: RunState): CommandReport<RehearsalResult> {
+export function reportRehearsal(runState: RunState, flags: ScriptFlags): CommandReport<RehearsalResult> {
   const { run: runName, plan } = runState
   const problems = findProblems(runState)
   const notes = plan.notes.flatMap(planNote => wrapText(getNoteText(planNote), defaultWrapColumns))
@@ -101,7 +109,7 @@ export function reportRehearsal(runState: RunState): CommandReport<RehearsalResu
       state: 'Nothing was stopped or installed.',
       next: [
         ...uniqueSuggestions(problems.flatMap(({ remedy }) => remedy ?? [])).slice(0, 5),
-        suggest`fix these problems, then rehearse again:  dcosctl upgrade --rehearse`,
+        suggest`fix these problems, then rehearse again:  dcosctl upgrade --rehearse ${repeatScriptFlags(flags)}`,
       ],
     }),
   }

@@ -10,7 +10,7 @@ import {
   type UpgradePrepareFlags,
 } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
 import { protectServedFilesHandler, serveBundleHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
-import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
+import { planUpgrade, planUpgradeRehearsal } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
@@ -402,6 +402,13 @@ describe('serving', needs, () => {
     expect(await urlFor({ to: '2.2.1', scriptUrl: byHand })).toBe(byHand)
     await expect(urlFor({ to: '2.2.2' })).rejects.toThrow('where the node upgrade script is')
     await expect(urlFor({})).rejects.toMatchObject({ next: [expect.stringContaining('upgrade --to 2.2.1 --plan')] })
+  })
+
+  test('a rehearsal needs no --to, since advice names it without one', async () => {
+    const { host, scriptUrl, script } = await prepared()
+    host.node('m1').script = script
+
+    expect(JSON.stringify(await planUpgradeRehearsal(host.ctx, {}))).toContain(scriptUrl)
   })
 
   test('a saved plan of 0.4.0 is refused for the step that protects the served files', async () => {

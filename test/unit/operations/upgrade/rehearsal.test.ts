@@ -44,7 +44,7 @@ async function rehearse(change: (fake: FakeContext) => void = () => {}) {
   })
   const state = replayRunEvents(disk)
   if (!state) throw new Error('the run did not begin')
-  return { fake, ...reportRehearsal(state) }
+  return { fake, ...reportRehearsal(state, {}) }
 }
 
 test('on a healthy cluster it runs a step on every node, and removes it', async () => {
@@ -110,7 +110,22 @@ test('a suggestion that many problems share does not crowd out another', () => {
   const gates = new Map(parts.map(({ id }, at) => [id, { is: 'unwell', verdict: { saw: 'no', remedy: remedies[at] } }]))
   const plan = { cluster: { name: 'orchard' }, notes: [], stages: [{ parts }] }
 
-  const { error } = reportRehearsal({ run: 'run-1', plan, gates, status: { is: 'failed' } } as never)
+  const { error } = reportRehearsal({ run: 'run-1', plan, gates, status: { is: 'failed' } } as never, {})
 
   expect(error?.next.slice(0, -1)).toEqual(['free some space', 'start the clock'])
+})
+
+test.each([
+  [{}, ''],
+  [{ to: '2.2.1' }, ' --to 2.2.1'],
+  [{ scriptUrl: 'http://bootstrap.example/upgrade.sh' }, ' --script-url http://bootstrap.example/upgrade.sh'],
+  [{ scriptUrl: 'http://bootstrap.example/upgrade.sh?token=hunter2' }, ' --script-url URL'],
+])('the command to rehearse again names the script as %j has', (flags, words) => {
+  const plan = { cluster: { name: 'orchard' }, notes: [], stages: [] }
+
+  const { error } = reportRehearsal({ run: 'run-1', plan, status: { is: 'failed' } } as never, flags)
+
+  expect(error?.next.map(String)).toEqual([
+    `fix these problems, then rehearse again:  dcosctl upgrade --rehearse${words}`,
+  ])
 })
