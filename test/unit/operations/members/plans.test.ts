@@ -325,7 +325,9 @@ describe('the trial start of a restart', () => {
     const has =
       (sizes: string, lacks = '') =>
       (script: string) =>
-        script.includes('emit lacks') ? prints(`lacks ${btoa(lacks)} \nsizes ${btoa(sizes)} \n`) : undefined
+        script.includes('emit lacks')
+          ? prints(`lacks ${btoa(lacks)} \nsizes ${btoa(sizes)} \nsystemd ${btoa('Version=252')} \n`)
+          : undefined
     member(1).answer = has('600000 100000 9000000 100 10')
     member(2).answer = has('9000000 100000 900000 100 10')
     member(3).answer = has('9000000 100000 9000000 100 10', 'it allows no namespaces')
