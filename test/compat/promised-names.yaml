@@ -1,13 +1,13 @@
 # Written at each release by promise-names.ts. Delete a name only with a step in the changelog.
 
 dcosctl agent forget: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --age-identity, --accept, --accept agent-may-return, --reason]
-dcosctl apps apply: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --strategy, --strategy rolling, --strategy blue-green, --strategy canary, --canary, --prune, --accept, --accept skipped-files, --accept empty-group, --reason]
-dcosctl apps cancel: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --stop]
+dcosctl apps apply: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --strategy, --strategy rolling, --strategy blue-green, --strategy canary, --canary, --prune, --accept, --accept skipped-files, --accept empty-group, --accept lose-volumes, --reason]
+dcosctl apps cancel: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --accept, --accept lose-volumes, --reason, --stop]
 dcosctl apps diff: [--json, --config, --verbose, --age-identity, --exit-code]
 dcosctl apps export: [--json, --config, --verbose, --group]
 dcosctl apps lint: [--json, --config, --verbose, --live, --fail-on, --fail-on error, --fail-on warning, --fail-on note, --fix, --exceptions, --format, --format text, --format sarif, --explain]
-dcosctl apps rollback: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan]
-dcosctl backup: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --plan, --quiet, --way, --way files, --way stopped, --way api, --store, --accept, --accept no-majority-lock, --accept single-master-outage, --reason, --unattended, --probe-stores, --skip-if-busy, --wait-if-busy, --start-within]
+dcosctl apps rollback: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --accept, --accept lose-volumes, --reason]
+dcosctl backup: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --plan, --quiet, --way, --way files, --way stopped, --way api, --store, --accept, --accept loss, --accept no-majority-lock, --accept single-master-outage, --reason, --unattended, --probe-stores, --skip-if-busy, --wait-if-busy, --start-within]
 dcosctl backup copy: [--json, --config, --verbose, --from, --plan, --quiet]
 dcosctl backup diff: [--json, --config, --verbose, --path, --all, --stat, --age-identity, --exit-code, --store]
 dcosctl backup extract: [--json, --config, --verbose, --to, --age-identity, --no-unpack, --store, --accept, --accept unsigned-backup, --accept unknown-signer, --accept bad-signature, --accept plain-backup, --reason]
@@ -26,7 +26,7 @@ dcosctl completion: [--json, --config, --verbose]
 dcosctl disk: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --masters, --agents, --prune, --mount, --plan, --out, --expect-plan]
 dcosctl frameworks cleanup: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --reason, --volume]
 dcosctl frameworks list: [--json, --config, --verbose]
-dcosctl frameworks upgrade: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --dcos, --to, --options, --timeout, --accept, --accept undocumented-path, --reason]
+dcosctl frameworks upgrade: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --dcos, --to, --options, --timeout, --accept, --accept undocumented-path, --accept lose-volumes, --reason]
 dcosctl init: [--json, --config, --verbose, --store, --new-age-key, --encrypt-to, --no-encryption, --from, --signer, --endpoint, --region, --age-identity, --master, --zookeeper, --connect, --user, --ssh-key, --jump, --known-hosts, --name, --tls, --tls-ca, --tls-ca-password-file, --tls-cert, --tls-key, --tls-key-password-file, --tls-server-name, --sasl-user, --sasl-password-file, --digest-file]
 dcosctl inspect kafka-script: [--json, --config, --verbose]
 dcosctl inspect replicated-log: [--json, --config, --verbose, --log, --log replicated_log, --log overlay_replicated_log]
@@ -35,15 +35,15 @@ dcosctl node activate: [--json, --config, --verbose, --progress, --progress tty,
 dcosctl node add: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --reason, --accept, --accept outage, --accept connected-clients, --install-command, --observer, --group]
 dcosctl node configure: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --until, --pause-after, --pause-after masters, --pause-after canaries, --members, --set, --unset, --reason, --accept, --accept outage]
 dcosctl node diff: [--json, --config, --verbose, --peer]
-dcosctl node drain: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --grace, --reason]
+dcosctl node drain: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --grace, --accept, --accept app-outage, --accept app-outage:NAME, --accept task-loss, --accept lose-volumes, --reason]
 dcosctl node exec: [--json, --config, --verbose, --masters, --members, --agents, --sudo, --stdin, --timeout]
 dcosctl node list: [--json, --config, --verbose]
 dcosctl node logs: [--json, --config, --verbose, --masters, --members, --agents, --unit, --since, --follow]
-dcosctl node maintain: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --until, --pause-after, --pause-after masters, --pause-after canaries, --masters, --members, --agents, --command, --reboot, --reboot always, --reboot if-needed, --reboot never, --keep-tasks, --reason, --accept, --accept app-outage, --accept task-loss, --accept single-master-outage, --accept outage, --accept anonymous-volumes]
-dcosctl node reinstall: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --accept, --accept empty-machine, --reason, --agent, --agent private, --agent public, --script-url, --age-identity]
+dcosctl node maintain: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --until, --pause-after, --pause-after masters, --pause-after canaries, --masters, --members, --agents, --command, --reboot, --reboot always, --reboot if-needed, --reboot never, --keep-tasks, --reason, --accept, --accept app-outage, --accept app-outage:NAME, --accept task-loss, --accept single-master-outage, --accept outage, --accept anonymous-volumes]
+dcosctl node reinstall: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --accept, --accept empty-machine, --accept app-outage, --accept app-outage:NAME, --accept task-loss, --accept lose-volumes, --reason, --agent, --agent private, --agent public, --script-url, --age-identity]
 dcosctl node remove: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --reason, --accept, --accept outage, --accept connected-clients]
 dcosctl node replace: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --reason, --accept, --accept outage, --accept connected-clients, --install-command, --with]
-dcosctl node restart: [--json, --config, --verbose, --until, --pause-after, --pause-after masters, --pause-after canaries, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --masters, --members, --agents, --service, --service zookeeper, --service mesos, --service marathon, --service agent, --install-command, --reason, --plan, --out, --expect-plan, --accept, --accept single-master-outage, --accept outage, --accept task-loss, --accept later-task-loss, --accept connected-clients, --accept anonymous-volumes]
+dcosctl node restart: [--json, --config, --verbose, --until, --pause-after, --pause-after masters, --pause-after canaries, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --masters, --members, --agents, --service, --service zookeeper, --service mesos, --service marathon, --service agent, --install-command, --reason, --plan, --out, --expect-plan, --accept, --accept single-master-outage, --accept outage, --accept app-outage, --accept app-outage:NAME, --accept task-loss, --accept later-task-loss, --accept connected-clients, --accept anonymous-volumes]
 dcosctl node trust: [--json, --config, --verbose, --fingerprint]
 dcosctl recover: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --fingerprint, --new-address, --script-url, --age-identity, --store, --keep-volumes, --kafka-brokers, --kafka-replicas, --keep-kafka-messages, --exact, --accept, --reason]
 dcosctl restore: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --only, --plan, --out, --expect-plan, --at, --into, --how, --how merge, --how overwrite, --how mirror, --skip-counters-above, --node, --age-identity, --store, --from, --keep-volumes, --kafka-brokers, --kafka-replicas, --keep-kafka-messages, --exact, --accept, --reason]
@@ -60,13 +60,117 @@ dcosctl run rollback: [--json, --config, --verbose, --progress, --progress tty, 
 dcosctl run show: [--json, --config, --verbose]
 dcosctl status: [--json, --config, --verbose, --watch, --every, --html]
 dcosctl support: [--json, --config, --verbose, --since, --until, --recipient, --out]
-dcosctl upgrade: [--json, --config, --verbose, --until, --pause-after, --pause-after masters, --pause-after canaries, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --rehearse, --to, --script-url, --archive, --sha512, --install-command, --accept, --accept undocumented-path, --accept known-bug, --accept single-master-outage, --accept outage, --accept task-loss, --accept later-task-loss, --accept anonymous-volumes, --reason]
+dcosctl upgrade: [--json, --config, --verbose, --until, --pause-after, --pause-after masters, --pause-after canaries, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --rehearse, --to, --script-url, --archive, --sha512, --install-command, --accept, --accept undocumented-path, --accept known-bug, --accept single-master-outage, --accept outage, --accept app-outage, --accept app-outage:NAME, --accept task-loss, --accept later-task-loss, --accept anonymous-volumes, --reason]
 dcosctl upgrade finish: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan]
 dcosctl upgrade prepare: [--json, --config, --verbose, --progress, --progress tty, --progress plain, --progress jsonl, --confirm, --plan, --out, --expect-plan, --to, --installer, --accept, --reason]
 exit codes: [1 BUG, 2 USAGE, 3 CHECK_FAILED, 4 FAILED, 5 SKIPPED, 10 REFUSED, 11 LOCKED, 20 PAUSED_GATE, 21 PAUSED_STEP, 22 PAUSED_DOUBT, 23 PAUSED_BUDGET, 24 PAUSED_LOCK, 25 PAUSED_WINDOW, 26 PAUSED_PLANNED, 130 INTERRUPTED]
-checks: [all-serving, zookeeper-quorum, one-mesos-leader, registrar-recovered, agents-registered, marathon-connected, no-deployments, one-version, zookeeper-same-data, masters-can-lead, etcd-runs, volumes-known, zookeeper-same-trees, number-of-masters, hosts-answer, steps-run, clock-in-sync, no-swapping, disk-space, zookeeper-own-disk, zookeeper-slow-disk, zookeeper-too-large, out-of-memory, kernel-healthy, masters-close, package-swap, requirements, ipv6, distribution, iam-replicated, no-automatic-updates, no-unwanted-services, docker-answers, one-docker, zookeeper-in-sync, zookeeper-latency, zookeeper-slowest, zookeeper-queue, zookeeper-znodes, zookeeper-size, zookeeper-watches, zookeeper-files, survives-reboot, znode-size, mesos-quorum, masters-stay-up, overlay-recovered, frameworks-connected, agents-connected, overlay-subnets, agent-attributes, reservations-used, reserved-share, agent-headroom, capacity, apps-healthy, deployments-end, versions-replaced, apps-placed, apps-stay-up, images-fixed, backup-fresh, backup-intact, backup-complete, replicated-logs-whole, backup-shrunk, znodes-lost, backup-encrypted, backup-safe, backup-present, backup-copied, backup-schedule, mesos-teardown, exhibitor-open, zookeeper-password, security-mode, secrets-private, certificate, authority, tasks-failed, tasks-lost, agents-stay, agents-return, services-stay-up, zookeeper-growth, zookeeper-clients, settings-as-in-file, number-of-voters, data-not-in-tmp, data-on-volumes, zookeeper-purging, zookeeper-unit, data-folders, zookeeper-release, members-can-lead, backup-possible, restore-finished, zookeeper-readable]
-risks: [agent-may-return, anonymous-volumes, app-outage, bad-signature, bookkeeper-is-stopped, changed-SETTING, clickhouse-is-stopped, cluster-id:ID, connected-clients, damaged-backup, empty-group, empty-machine, end-newer-tasks, hbase-is-stopped, kafka-is-stopped, known-bug, kraft-migration, later-task-loss, lose-clickhouse-parts, lose-damaged-data, lose-hbase-replication, lose-ledgers, lose-newer-data, lose-newer-users, lose-pinot-segments, lose-pulsar-messages, lose-solr-cores, lose-volumes, missing-kafka-replicas, new-master-list, no-majority-lock, old-masters-gone, other-cluster, outage, pinot-is-stopped, plain-backup, pulsar-is-stopped, running-bookkeeper, running-clickhouse, running-hbase, running-kafka, running-pinot, running-pulsar, running-solr, shorter-kafka-retention, single-master-outage, skipped-files, solr-is-stopped, task-loss, uncompared-config, undocumented-path, unfit-hosts, unhealthy-master, unknown-edition, unknown-kafka-leaders, unknown-signer, unsaved-iam, unsigned-backup]
-lint rules: [broken-file, empty-file, invalid-id, invalid-value, invalid-definition, invalid-constraint, accepted-resource-roles, breaks-marathon, depends-on-cluster, placeholder-in-uri, unknown-field, not-as-written, no-agent-fits, deployment-cannot-proceed, deployment-stops-everything, single-instance, no-health-check, useless-health-check, impatient-health-check, too-little-memory, image-without-tag, image-latest, image-from-public-registry, docker-containerizer, secret-in-environment, credentials-in-url, download-without-checksum, download-can-change, download-from-one-machine, relative-id, old-field]
+checks:
+  - all-serving
+  - zookeeper-quorum
+  - one-mesos-leader
+  - registrar-recovered
+  - agents-registered
+  - marathon-connected
+  - no-deployments
+  - one-version
+  - zookeeper-same-data
+  - masters-can-lead
+  - etcd-runs
+  - services-run
+  - volumes-known
+  - zookeeper-same-trees
+  - number-of-masters
+  - hosts-answer
+  - steps-run
+  - clock-in-sync
+  - no-swapping
+  - disk-space
+  - zookeeper-own-disk
+  - zookeeper-slow-disk
+  - zookeeper-too-large
+  - out-of-memory
+  - kernel-healthy
+  - masters-close
+  - package-swap
+  - requirements
+  - ipv6
+  - distribution
+  - iam-replicated
+  - no-automatic-updates
+  - no-unwanted-services
+  - docker-answers
+  - one-docker
+  - zookeeper-in-sync
+  - zookeeper-latency
+  - zookeeper-slowest
+  - zookeeper-queue
+  - zookeeper-znodes
+  - zookeeper-size
+  - zookeeper-watches
+  - zookeeper-files
+  - survives-reboot
+  - znode-size
+  - mesos-quorum
+  - masters-stay-up
+  - overlay-recovered
+  - frameworks-connected
+  - agents-connected
+  - overlay-subnets
+  - agent-attributes
+  - reservations-used
+  - reserved-share
+  - agent-headroom
+  - capacity
+  - apps-healthy
+  - services-healthy
+  - deployments-end
+  - versions-replaced
+  - apps-placed
+  - apps-stay-up
+  - images-fixed
+  - backup-fresh
+  - backup-intact
+  - backup-complete
+  - replicated-logs-whole
+  - backup-encrypted
+  - backup-opened
+  - backup-safe
+  - backup-shrunk
+  - znodes-lost
+  - apps-lost
+  - jobs-lost
+  - backup-present
+  - backup-copied
+  - backup-schedule
+  - mesos-teardown
+  - exhibitor-open
+  - zookeeper-password
+  - security-mode
+  - secrets-private
+  - certificate
+  - authority
+  - tasks-failed
+  - tasks-lost
+  - agents-stay
+  - agents-return
+  - services-stay-up
+  - zookeeper-growth
+  - zookeeper-clients
+  - settings-as-in-file
+  - number-of-voters
+  - data-not-in-tmp
+  - data-on-volumes
+  - zookeeper-purging
+  - zookeeper-unit
+  - data-folders
+  - zookeeper-release
+  - members-can-lead
+  - backup-possible
+  - restore-finished
+  - one-release
+  - zookeeper-readable
+risks: [agent-may-return, anonymous-volumes, app-outage, app-outage:NAME, bad-signature, bookkeeper-is-stopped, clickhouse-is-stopped, hbase-is-stopped, kafka-is-stopped, pinot-is-stopped, pulsar-is-stopped, solr-is-stopped, changed-SETTING, cluster-id:ID, connected-clients, damaged-backup, empty-group, empty-machine, end-newer-tasks, known-bug, kraft-migration, later-task-loss, lose-clickhouse-parts, lose-damaged-data, lose-hbase-replication, lose-ledgers, lose-newer-data, lose-newer-users, lose-pinot-segments, lose-pulsar-messages, lose-solr-cores, lose-volumes, loss, missing-kafka-replicas, new-master-list, no-majority-lock, no-way-back, old-masters-gone, other-cluster, outage, plain-backup, running-bookkeeper, running-clickhouse, running-hbase, running-kafka, running-pinot, running-pulsar, running-solr, shorter-kafka-retention, single-master-outage, skipped-files, task-loss, uncompared-config, undocumented-path, unfit-hosts, unhealthy-master, unknown-edition, unknown-kafka-leaders, unknown-signer, unreadable-znodes, unsaved-iam, unsigned-backup]
+lint rules: [broken-file, empty-file, invalid-id, invalid-value, invalid-definition, invalid-constraint, accepted-resource-roles, breaks-marathon, depends-on-cluster, placeholder-in-uri, unknown-field, not-as-written, no-agent-fits, deployment-cannot-proceed, deployment-stops-everything, single-instance, host-folder-left-behind, host-folder-shared, no-health-check, useless-health-check, impatient-health-check, too-little-memory, image-without-tag, image-latest, image-from-public-registry, docker-containerizer, secret-in-environment, secret-in-command, credentials-in-url, download-without-checksum, download-can-change, download-from-one-machine, relative-id, old-field]
 JSON:
   - "check: cluster.name"
   - "check: cluster.id"
@@ -132,6 +236,10 @@ JSON:
   - "A plan: title"
   - "A plan: cluster.name"
   - "A plan: cluster.id"
+  - "A plan: notes[].text"
+  - "A plan: notes[].topic"
+  - "A plan: notes[].items[]"
+  - "A plan: notes[].args[]"
   - "A plan: stages[].title"
   - "A plan: accepted[].what"
   - "A plan: accepted[].by"
