@@ -31,6 +31,8 @@ export const unreadableZnodesRisk = 'unreadable-znodes'
 export const appOutageRisk = 'app-outage'
 /** @param service the id of an app or pod, or the name of a framework */
 export const getAppOutageRisk = (service: string): string => `${appOutageRisk}:${service}`
+/** Let an app or pod start on other agents, without the data in its host folder. */
+export const getLeaveDataRisk = (appId: string): string => `leave-data:${appId}`
 
 export const withExtent = (
   { what, by, reason }: Acceptance,

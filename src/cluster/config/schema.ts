@@ -286,6 +286,14 @@ export const clusterFileSchema = z.strictObject({
         .optional(),
     })
     .prefault({}),
+  apps: z
+    .strictObject({
+      /** Host folders, with all below them, that an app may leave behind when it moves to another agent. */
+      ignoredHostFolders: z
+        .array(z.string().startsWith('/', 'is not an absolute path, such as /mnt/shared'))
+        .optional(),
+    })
+    .optional(),
   patience: z
     .strictObject({
       cluster: timeoutsSchema('2m', '5s', '0s'),
@@ -331,6 +339,7 @@ const dcosOnlyKeys = {
   nodes: true,
   bootstrap: true,
   upgrade: true,
+  apps: true,
   disk: true,
   thresholds: true,
 } as const

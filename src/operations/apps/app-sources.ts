@@ -18,9 +18,11 @@ import { DefinitionValueWithPath } from '../../clients/marathon/definition-node.
 import { fetchRootGroup } from '../../clients/marathon/groups.ts'
 import { fetchAppsGroupsAndSettings, type MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
+import { fetchAgentCapacities } from '../../clients/mesos/agent-offers.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { findDefinitions, isEmptyList } from './definitions.ts'
 import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
 import {
@@ -30,6 +32,7 @@ import {
   lintExceptionsFileName,
   readDefinitionFiles,
 } from './files.ts'
+import type { LiveMarathonAndAgents } from './lint/rule.ts'
 
 interface AppInFile extends AppOrPod {
   /** The absolute path of the file. */
@@ -107,6 +110,14 @@ export const noAppDefinitionsError = (givenPaths: readonly string[], emptyFilePa
 
 export const fetchLiveMarathonState = async (ctx: ClusterContext): Promise<MarathonAppsGroupsAndSettings> =>
   fetchAppsGroupsAndSettings((await findMarathonLeader(ctx)).marathon)
+
+export async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
+  const [marathonState, agentCapacities] = await Promise.all([
+    fetchLiveMarathonState(ctx),
+    getMesosLeaderClient(ctx).then(fetchAgentCapacities),
+  ])
+  return { ...marathonState, agents: agentCapacities }
+}
 
 export async function fetchLiveApps(ctx: ClusterContext): Promise<readonly AppOrPod[]> {
   const { marathon } = await findMarathonLeader(ctx)

@@ -20,6 +20,7 @@ import { addNotes, alsoInReport } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from './deploy/compare.ts'
+import { findLeaveDataRisks } from './deploy/left-folders.ts'
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
 import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
@@ -116,10 +117,12 @@ export async function planAppsApply(
     isUnknownGroup && `Warning: neither Marathon nor a file has the group ${group}, so --prune deletes nothing.`,
     warning ?? false,
   )
+  const sideBySideApps = desiredApps.filter(({ id }) => replacedApps.some(replaced => replaced.id === id))
+  const leaveDataRisks = await findLeaveDataRisks(ctx, sideBySideApps, liveApps)
   const shrinkNotes = await warnOfShrunkServices(ctx, liveApps, desiredApps)
   return withVolumesOfDeletedApps(
     ctx,
-    addNotes(plan, [...risks.map(riskNote), ...shrinkNotes, ...warnings.map(alsoInReport)]),
+    addNotes(plan, [...[...risks, ...leaveDataRisks].map(riskNote), ...shrinkNotes, ...warnings.map(alsoInReport)]),
     liveApps,
   )
 }

@@ -10,12 +10,10 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { findClosestWord } from '../../../cli/did-you-mean.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
-import { fetchAgentCapacities } from '../../../clients/mesos/agent-offers.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
-import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { withCluster } from '../../../cluster/open.ts'
-import { fetchLiveMarathonState, noAppDefinitionsError } from '../app-sources.ts'
+import { fetchLiveMarathonAndAgents, noAppDefinitionsError } from '../app-sources.ts'
 import { type DefinitionFile, isEmptyDefinitionFile, iterateDefinitionFiles, type UnparsableFile } from '../files.ts'
 import { createExceptionsLookup, type LintExceptions, mergeLintExceptions, readLintExceptions } from './exceptions.ts'
 import { applyLintFixes } from './fix.ts'
@@ -152,14 +150,6 @@ async function* readLintSources(
       yield 'says' in definitionFile ? definitionFile : { ...definitionFile, exceptions }
     }
   }
-}
-
-async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
-  const [marathonState, agentCapacities] = await Promise.all([
-    fetchLiveMarathonState(ctx),
-    getMesosLeaderClient(ctx).then(fetchAgentCapacities),
-  ])
-  return { ...marathonState, agents: agentCapacities }
 }
 
 /** Returns a running app as it would appear in a file, without the fields that Marathon adds. */

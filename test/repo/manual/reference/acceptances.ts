@@ -45,6 +45,8 @@ const meanings: Readonly<Record<string, string>> = {
   'kraft-migration':
     'Kafka has begun to migrate to KRaft, and the restored metadata may contradict that of its controllers.',
   'later-task-loss': 'Tasks that start during the run may end too, in the frameworks that the plan names.',
+  'leave-data:NAME':
+    'This app or pod keeps data in a folder of its agent, which the plan names. On another agent, it starts without that data.',
   'lose-clickhouse-parts': 'ClickHouse sets aside the parts that are newer than the backup.',
   'lose-damaged-data':
     "A surviving master has data of ZooKeeper, Mesos or etcd that is damaged or can't be read. That service gets the data of another survivor or of the backup, which may be older.",

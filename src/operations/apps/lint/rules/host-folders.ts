@@ -10,7 +10,9 @@ const notState =
   /^\/(dev|proc|sys|run|etc|tmp|var\/(run|tmp|lib\/(docker|mesos)))(\/|$)|\/(logs?|cache)(\/|$)|\.(sock|log)$|^\/$/
 
 /** Returns the first path on the agent in which the app can keep data. A relative one is in its sandbox. */
-export function findHostFolder({ top }: NormalizedAppOrPod): DefinitionValueWithPath | undefined {
+export const findHostFolder = (app: NormalizedAppOrPod): DefinitionValueWithPath | undefined => listHostFolders(app)[0]
+
+export function listHostFolders({ top }: NormalizedAppOrPod): readonly DefinitionValueWithPath[] {
   const podMounts = top.at('containers').items.flatMap(container => container.at('volumeMounts').items)
   const isWrittenByPod = (volume: DefinitionValueWithPath) =>
     podMounts.some(mount => mount.at('name').text === volume.at('name').text && mount.at('readOnly').value !== true)
@@ -23,7 +25,7 @@ export function findHostFolder({ top }: NormalizedAppOrPod): DefinitionValueWith
       .at('volumes')
       .items.filter(isWrittenByPod)
       .map(volume => volume.at('host')),
-  ].find(({ text = '' }) => text.startsWith('/') && !notState.test(text))
+  ].filter(({ text = '' }) => text.startsWith('/') && !notState.test(text))
 }
 
 const countInstances = ({ instances }: NormalizedAppOrPod): number => Math.max(1, instances.number ?? 1)
@@ -35,9 +37,13 @@ const hasAgentOfItsOwn = ({ constraints }: NormalizedAppOrPod): boolean =>
   )
 
 /** Without the agents, any constraint that names a value may select just the right ones. */
-function isTiedToAgents(app: NormalizedAppOrPod, liveCluster: LiveMarathonAndAgents | undefined): boolean {
+export function isTiedToAgents(app: NormalizedAppOrPod, liveCluster: LiveMarathonAndAgents | undefined): boolean {
   if (app.persistentVolumes.length > 0) return true
-  if (liveCluster) return findAgentsThatFitOneInstance(app, liveCluster).length <= countInstances(app)
+  if (liveCluster) {
+    // Without a constraint, Marathon may put all instances on any one agent, however many there are.
+    const maxAgents = app.constraints.length > 0 ? countInstances(app) : 1
+    return findAgentsThatFitOneInstance(app, liveCluster).length <= maxAgents
+  }
   // Several instances on agents of their own may be meant for all agents.
   if (countInstances(app) > 1 && hasAgentOfItsOwn(app)) return true
   return app.constraints.some(({ operator, value }) => ['IS', 'LIKE', 'CLUSTER'].includes(operator) && value)
