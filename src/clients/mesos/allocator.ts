@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { formatShortList } from '../../base/text/format.ts'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
-import type { StateSummary } from './cluster-summary.ts'
+import type { MesosAgentSummary, StateSummary } from './cluster-summary.ts'
 
 const units = { cpus: 'CPUs', mem: 'MB of memory', disk: 'MB of disk', gpus: 'GPUs' } as const
 const resourceNames = ['cpus', 'mem', 'disk', 'gpus'] as const
@@ -56,6 +56,8 @@ export interface OfferObstacle {
 export interface OfferRequest {
   readonly frameworkId: string
   readonly role: string
+  /** The roles whose resources it takes. `*` is for unreserved ones, and the default. */
+  readonly acceptedRoles?: readonly string[] | undefined
   /** What one instance needs. */
   readonly needs: Quantities
 }
@@ -64,62 +66,112 @@ export interface OfferRequest {
 const round = (amount: number): number => Math.round(amount * 1000) / 1000
 const sum = (amounts: readonly number[]): number => round(amounts.reduce((total, amount) => total + amount, 0))
 
+/** One resource that an instance needs. */
+interface Need {
+  readonly name: ResourceName
+  readonly amount: number
+}
+
+/** A role or a framework that keeps some of a resource from the app. */
+interface Taker {
+  readonly name: string
+  readonly amount: number
+}
+
 /** Returns an obstacle only if, by it alone, too little is left for one instance. */
 export function findOfferObstacle(
-  { frameworkId, role, needs }: OfferRequest,
+  request: OfferRequest,
   roles: readonly RoleWithQuota[],
   summary: Pick<StateSummary, 'listAgents' | 'listOffers'>,
 ): OfferObstacle | undefined {
-  const isOwn = ({ name }: RoleWithQuota) => `${role}/`.startsWith(`${name}/`)
-  const needed = resourceNames.flatMap(name =>
-    needs[name] ? [{ name, need: round(needs[name]), unit: units[name] }] : [],
+  const agents = summary.listAgents()
+  const activeAgents = agents.filter(({ isDeactivated }) => !isDeactivated)
+  const needs = listUnreservedNeeds(request, activeAgents)
+  const { own = [], others = [] } = Object.groupBy(roles, ({ name }) =>
+    `${request.role}/`.startsWith(`${name}/`) ? 'own' : 'others',
   )
-  for (const { name: owner, limit, consumed } of roles.filter(isOwn))
-    for (const { name, need, unit } of needed) {
-      const [most, used = 0] = [limit[name], consumed[name]]
-      if (most === undefined || round(used + need) <= most) continue
-      return {
-        kind: 'quota',
-        reason: `the role ${owner} uses ${used} ${unit} of its quota of ${most}, and an instance needs ${need}`,
-        remedy: `raise the quota of the role ${owner} in Mesos, or scale down its other apps`,
-      }
-    }
-  const agents = summary.listAgents().filter(({ isDeactivated }) => !isDeactivated)
-  for (const { name, need, unit } of needed) {
+
+  const reachedLimit = findReachedLimit(own, needs)
+  if (reachedLimit) return reachedLimit
+
+  for (const { name, amount } of needs) {
     if (name === 'gpus') continue
-    const reservedOn = ({ reserved }: (typeof agents)[number]) => sum(Object.values(reserved).map(each => each[name]))
-    const free = sum(agents.map(agent => agent.total[name] - Math.max(agent.usage[name], reservedOn(agent))))
-    const describeShare = (takers: readonly { readonly name: string; readonly amount: number }[]) => {
-      const amount = Math.min(free, sum(takers.map(taker => taker.amount)))
-      const names = takers.filter(taker => taker.amount > 0).toSorted((a, b) => b.amount - a.amount)
-      return (
-        need <= free &&
-        round(free - amount) < need && {
-          share: `${amount} of the ${free} free ${unit}`,
-          names: formatShortList(names.map(taker => taker.name)),
-        }
-      )
-    }
-    const getUnmet = ({ guarantee, consumed }: RoleWithQuota) =>
+    const free = sumUnreservedFree(activeAgents, name)
+    if (free < amount) continue
+    const describeShare = (left: number): string =>
+      `${round(free - Math.max(0, left))} of the ${free} free ${units[name]}`
+
+    const getUnmet = ({ guarantee, consumed }: RoleWithQuota): number =>
       Math.max(0, (guarantee[name] ?? 0) - (consumed[name] ?? 0))
-    const otherRoles = roles.filter(other => !isOwn(other) && !other.name.includes('/'))
-    const guaranteed =
-      !roles.some(own => isOwn(own) && getUnmet(own) >= need) &&
-      describeShare(otherRoles.map(other => ({ name: other.name, amount: getUnmet(other) })))
-    if (guaranteed)
+    const guarantees = others
+      .filter(other => !other.name.includes('/'))
+      .map((other): Taker => ({ name: other.name, amount: getUnmet(other) }))
+    // Mesos counts the resources of deactivated agents towards the guarantees, although it offers them to nobody.
+    const aboveGuarantees = subtractTakers(sumUnreservedFree(agents, name), guarantees)
+    if (aboveGuarantees < amount && !own.some(role => getUnmet(role) >= amount))
       return {
         kind: 'guarantee',
-        reason: `Mesos keeps ${guaranteed.share} back for the quota that is guaranteed to the role ${guaranteed.names}`,
-        remedy: `lower the guarantee of the role ${guaranteed.names} in Mesos, or add agents`,
+        reason: `Mesos keeps ${describeShare(aboveGuarantees)} back for the quota that is guaranteed to the role ${formatTakers(guarantees)}`,
+        remedy: `lower the guarantee of the role ${formatTakers(guarantees)} in Mesos, or add agents`,
       }
-    const otherFrameworks = summary.listOffers().filter(({ id }) => id !== frameworkId)
-    const held = describeShare(otherFrameworks.map(other => ({ name: other.name, amount: other.offered[name] })))
-    if (held)
+
+    const holders = summary
+      .listOffers()
+      .filter(({ id }) => id !== request.frameworkId)
+      .map((other): Taker => ({ name: other.name, amount: other.offered[name] }))
+    const unoffered = subtractTakers(free, holders)
+    if (unoffered < amount)
       return {
         kind: 'held',
-        reason: `the framework ${held.names} holds ${held.share} as offers, and does not answer them`,
-        remedy: `restart or stop the scheduler of ${held.names}, which gives its offers back`,
+        reason: `the framework ${formatTakers(holders)} holds ${describeShare(unoffered)} as offers, and does not answer them`,
+        remedy: `restart or stop the scheduler of ${formatTakers(holders)}, which gives its offers back`,
       }
   }
   return undefined
+}
+
+/** Leaves out what the instance can take from a reservation. Mesos offers that whatever the quotas are. */
+function listUnreservedNeeds(
+  { needs, acceptedRoles = ['*'] }: OfferRequest,
+  agents: readonly MesosAgentSummary[],
+): readonly Need[] {
+  if (!acceptedRoles.includes('*')) return []
+
+  const isReserved = ({ name, amount }: Need): boolean =>
+    name !== 'gpus' &&
+    agents.some(({ total, usage, reserved }) => {
+      const accepted = sum(acceptedRoles.map(role => reserved[role]?.[name] ?? 0))
+      return amount <= Math.min(accepted, round(total[name] - usage[name]))
+    })
+  return resourceNames
+    .map((name): Need => ({ name, amount: round(needs[name] ?? 0) }))
+    .filter(need => need.amount > 0 && !isReserved(need))
+}
+
+function findReachedLimit(ownRoles: readonly RoleWithQuota[], needs: readonly Need[]): OfferObstacle | undefined {
+  for (const { name: role, limit, consumed } of ownRoles)
+    for (const { name, amount } of needs) {
+      const [most, used = 0] = [limit[name], consumed[name]]
+      if (most === undefined || round(used + amount) <= most) continue
+      return {
+        kind: 'quota',
+        reason: `the role ${role} uses ${used} ${units[name]} of its quota of ${most}, and an instance needs ${amount}`,
+        remedy: `raise the quota of the role ${role} in Mesos, or scale down its other apps`,
+      }
+    }
+  return undefined
+}
+
+function sumUnreservedFree(agents: readonly MesosAgentSummary[], name: Exclude<ResourceName, 'gpus'>): number {
+  const getFree = ({ total, usage, reserved }: MesosAgentSummary): number =>
+    total[name] - Math.max(usage[name], sum(Object.values(reserved).map(each => each[name])))
+  return sum(agents.map(getFree))
+}
+
+const subtractTakers = (free: number, takers: readonly Taker[]): number =>
+  round(free - sum(takers.map(({ amount }) => amount)))
+
+function formatTakers(takers: readonly Taker[]): string {
+  const largestFirst = takers.filter(({ amount }) => amount > 0).toSorted((a, b) => b.amount - a.amount)
+  return formatShortList(largestFirst.map(({ name }) => name))
 }

@@ -45,7 +45,9 @@ async function askAllocator(ctx: ClusterContext, appIds: readonly string[]): Pro
     const [agents, offers] = [fetched.listAgents(), fetched.listOffers()]
     const summary = { listAgents: () => agents, listOffers: () => offers }
     const onlyRole = roles.find(({ frameworks }) => frameworks.includes(frameworkId))?.name ?? '*'
-    return waiting.map(({ role = onlyRole, needs }) => findOfferObstacle({ frameworkId, role, needs }, roles, summary))
+    return waiting.map(({ role = onlyRole, acceptedRoles, needs }) =>
+      findOfferObstacle({ frameworkId, role, acceptedRoles, needs }, roles, summary),
+    )
   }
   const first = await look()
   const second = first.some(obstacle => obstacle?.kind === 'held') ? await pause(offerAnswerMs).then(look) : first

@@ -10,10 +10,10 @@ import { fakeContext } from '../../utils/fake-world.ts'
 const roles = readFileSync(new URL('../../fixtures/mesos/recorded/allocator/quota_used_up/roles.json', import.meta.url))
 const why = '/billing gets no offers: the role slave_public uses 0.4 CPUs of its quota of 0.1'
 
-function withQuotaUsedUp(isDelayed: boolean): ClusterContext {
+function withQuotaUsedUp(isDelayed: boolean, definition: object = {}): ClusterContext {
   const fake = fakeContext({ agents: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const app = { id: '/billing', role: 'slave_public', cpus: 0.1, instances: 2, tasksRunning: 0, tasksUnhealthy: 0 }
-  fake.marathon.apps.push(app)
+  fake.marathon.apps.push({ ...app, ...definition })
   Object.assign(fake.marathon, { queue: [{ app, since: '2020-01-01T00:00:00Z', delay: { overdue: !isDelayed } }] })
   async function host(name: string) {
     const inner = await fake.ctx.hosts.host(name)
@@ -38,4 +38,10 @@ test('the quota is the cause, also in `check`', async () => {
 
 test('an app that Marathon delays after failures does not wait for Mesos', async () => {
   expect(await listAppCauses(withQuotaUsedUp(true))).toMatchObject([{ id: 'apps-unhealthy' }])
+})
+
+test("the quota is not blamed for an app that runs on the public agents' reservation", async () => {
+  const causes = await listAppCauses(withQuotaUsedUp(false, { acceptedResourceRoles: ['slave_public'] }))
+
+  expect(causes.map(({ id }) => id)).not.toContain('no-offers')
 })

@@ -1,9 +1,9 @@
 // Why an app got no offers from a real master, by that master's recorded answers.
 import { readFileSync } from 'node:fs'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import type { HttpService } from '../../../../src/clients/http/service.ts'
 import { fetchRoles, findOfferObstacle, type OfferRequest } from '../../../../src/clients/mesos/allocator.ts'
-import { fetchStateSummary } from '../../../../src/clients/mesos/cluster-summary.ts'
+import { fetchStateSummary, type MesosAgentSummary } from '../../../../src/clients/mesos/cluster-summary.ts'
 
 async function explain(recording: string, changes: Partial<OfferRequest> = {}, roles?: object) {
   const folder = new URL(`../../../fixtures/mesos/recorded/allocator/${recording}/`, import.meta.url)
@@ -50,4 +50,38 @@ test.each([
   const role = { name: 'slave_public', resources: { cpus: 0.4, mem: 160 }, quota: { guarantee: { cpus, mem: 0 } } }
 
   expect(await explain('free', {}, { roles: [role] })).toBe(reason)
+})
+
+test.each(['quota_used_up', 'guaranteed_to_another_role'])(
+  '%s does not hold back an app that takes only reserved resources',
+  async recording => {
+    expect(await explain(recording, { acceptedRoles: ['slave_public'] })).toBeUndefined()
+  },
+)
+
+describe('with 4 free CPUs, all of them guaranteed to another role', () => {
+  const amounts = (cpus: number) => ({ cpus, mem: 0, disk: 0 })
+  const agent = (cpus: number, more: Partial<MesosAgentSummary> = {}): MesosAgentSummary => ({
+    ...{ hostname: 'a', attributeNames: [], total: amounts(cpus), usage: amounts(0), reserved: {} },
+    ...{ isDeactivated: false, ...more },
+  })
+  const explainWith = (other: MesosAgentSummary, acceptedRoles?: readonly string[]) =>
+    findOfferObstacle(
+      { frameworkId: 'F', role: 'web', acceptedRoles, needs: { cpus: 1 } },
+      [{ name: 'batch', frameworks: [], guarantee: { cpus: 4 }, limit: {}, consumed: {} }],
+      { listAgents: () => [agent(4), other], listOffers: () => [] },
+    )?.reason
+
+  test('the CPUs of a drained agent count towards the guarantee', () => {
+    expect(explainWith(agent(8, { isDeactivated: true }))).toBeUndefined()
+    expect(explainWith(agent(0.5, { isDeactivated: true }))).toContain('keeps 3.5 of the 4 free CPUs back')
+  })
+
+  test('a reservation helps if the app accepts it, and it is free', () => {
+    const reserved = { web: amounts(2) }
+
+    expect(explainWith(agent(2, { reserved }), ['*', 'web'])).toBeUndefined()
+    expect(explainWith(agent(2, { reserved }))).toContain('keeps 4 of the 4 free CPUs back')
+    expect(explainWith(agent(2, { reserved, usage: amounts(2) }), ['*', 'web'])).toContain('keeps 4 of the 4')
+  })
 })
