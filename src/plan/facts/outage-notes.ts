@@ -15,6 +15,8 @@ export interface Outcome {
   readonly needs: Impact['needs']
   /** Why instances that should start elsewhere can't. */
   readonly obstacle: string | undefined
+  /** Some find no place after the drain either. */
+  readonly isStranded: boolean
   /** It lacks instances that have only just ended or started. */
   readonly isAwaited: boolean
   readonly otherTurnCount?: number

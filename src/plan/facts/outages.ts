@@ -27,6 +27,8 @@ export interface Shortage {
   readonly reason: string
   /** It is for lack of CPUs, memory, disk or GPUs. */
   readonly isFull?: boolean
+  /** They can't move one at a time, but find a place once the drain has ended all of them. */
+  readonly fitsAfterDrain?: boolean
 }
 
 /** Places these instances on the active agents besides `closedNodes`. */
@@ -87,7 +89,7 @@ export function planOutages(view: ServicesView, now: number, question: OutageQue
       ...(covered.length > 0 && { covered }),
       ...(restartsSingleApps && { restartsSingleApps }),
     },
-    stranded: outcomes.filter(({ obstacle }) => stayDown && obstacle).map(({ impact }) => impact.service.name),
+    stranded: outcomes.filter(({ isStranded }) => stayDown && isStranded).map(({ impact }) => impact.service.name),
   }
 }
 
@@ -121,18 +123,25 @@ function findOutcomes(
     const instances = stayDown && service.kind !== 'framework' && !service.holds ? lost : listExcess(impact)
     return instances.length > 0 ? { service, instances } : []
   })
-  const shortages =
+  const shortages: ReadonlyMap<Service, Shortage> =
     typeof findShortages === 'string'
       ? new Map(requests.map(({ service, instances }) => [service, { count: instances.length, reason: findShortages }]))
       : findShortages(requests, nodes)
   return hit.map(impact => {
     const { service, lostCount, spare, size, hasCrashed } = impact
-    const { count = 0, reason } = shortages.get(service) ?? {}
+    const { count = 0, reason, fitsAfterDrain } = shortages.get(service) ?? {}
     const hasMoved = listExcess(impact).length > 0 && count <= (stayDown ? spare : 0)
     const wouldDoWhole = service.holds ? lostCount <= spare : size <= 1
     const isAwaited =
       impact.needs === 'name' && wouldDoWhole && !hasCrashed && now - service.unsettledAt < steadySeconds
     const needsOfFramework = service.kind === 'framework' && !service.schedulerAppId ? taskLossRisk : undefined
-    return { impact, obstacle: reason, isAwaited, needs: hasMoved || isAwaited ? needsOfFramework : impact.needs }
+    const isStranded = count > 0 && !fitsAfterDrain
+    return {
+      impact,
+      obstacle: reason,
+      isStranded,
+      isAwaited,
+      needs: hasMoved || isAwaited ? needsOfFramework : impact.needs,
+    }
   })
 }
