@@ -105,6 +105,8 @@ export interface FakeNode {
   closedPorts: readonly number[]
   /** The flags of its Mesos master that differ from those of a healthy one. */
   masterFlags: Readonly<Record<string, string>>
+  /** The lines about GPUs in the environment files of Marathon. */
+  gpuSettings?: string
   /** On the disk of its data. */
   freeKib: number
   /** dcos-version.json; undefined: the file is not there. */
@@ -242,6 +244,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   if (script === detectOptionalMasterComponentsScript) return said(hasOf(node))
   if (script === masterElectionScript || script === agentElectionScript)
     return said(answerElectionScript(node, nodesOfCluster.get(cluster.agents) ?? [], options.args ?? []))
+  if (script.includes('MARATHON_GPU_SCHEDULING_BEHAVIOR')) return said(node.gpuSettings ?? '')
   if (script === masterWorkDirScript) return said('/var/lib/dcos/mesos/master\n')
   if (script === diagnoseRejectedAgentScript) {
     const id = node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''

@@ -1,35 +1,36 @@
 // Reads what is free on each agent. Read-only.
 import { z } from 'zod'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
-import { type AgentCapacity, type AgentResourceAmounts, agentCapacitySchema } from './agent-offers.ts'
+import {
+  type AgentCapacity,
+  type AgentResourceAmounts,
+  agentCapacitySchema,
+  domainSchema,
+  toAgentCapacity,
+} from './agent-offers.ts'
+import { fetchMesosFlags } from './master-metrics.ts'
 
-const namedSchema = z.object({ name: z.string() })
 const portsSchema = z.object({ ports: z.string().default('') })
-const agentsSchema = z.object({
-  slaves: z.array(
-    z.intersection(
-      agentCapacitySchema,
-      z.object({
-        id: z.string(),
-        domain: z.object({ fault_domain: z.object({ region: namedSchema, zone: namedSchema }).optional() }).optional(),
-        resources: portsSchema,
-        used_resources: portsSchema,
-        used_resources_full: z
-          .array(
-            z.object({
-              name: z.string(),
-              scalar: z.object({ value: z.number() }).optional(),
-              role: z.string().default('*'),
-              reservations: z.array(z.object({ role: z.string().optional() })).default([]),
-            }),
-          )
-          .default([]),
-      }),
-    ),
-  ),
+const resourceSchema = z.object({
+  name: z.string(),
+  scalar: z.object({ value: z.number() }).optional(),
+  role: z.string().default('*'),
+  reservations: z.array(z.object({ role: z.string().optional() })).default([]),
+  disk: z.object({ source: z.object({}).optional() }).optional(),
 })
+const agentSchema = agentCapacitySchema.extend({
+  id: z.string(),
+  resources: portsSchema,
+  used_resources: portsSchema,
+  used_resources_full: z.array(resourceSchema).default([]),
+  unreserved_resources_full: z.array(resourceSchema).default([]),
+  reserved_resources_full: z.record(z.string(), z.array(resourceSchema)).default({}),
+})
+const agentsSchema = z.object({ slaves: z.array(agentSchema) })
 
-/** Its `resources` are those that no task uses. Its `attributes` also have Marathon's `@region` and `@zone`. */
+type Resource = z.output<typeof resourceSchema>
+
+/** Its `resources` are those that no task uses. Their `disk` is the root disk, which has the sandboxes. */
 export interface FreeAgent extends AgentCapacity {
   readonly id: string
   isPortFree(port: number): boolean
@@ -43,20 +44,36 @@ const hasPort = (ranges: string, port: number): boolean =>
 export async function fetchFreeResources(master: HttpService): Promise<readonly FreeAgent[]> {
   const { slaves } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
   return slaves.map(agent => {
-    const subtractUsed = (role: string, total: AgentResourceAmounts): AgentResourceAmounts => {
-      const used = agent.used_resources_full.filter(each => (each.reservations.at(-1)?.role ?? each.role) === role)
-      const getFree = (resource: keyof AgentResourceAmounts): number =>
-        used.reduce((free, { name, scalar }) => free - (name === resource ? (scalar?.value ?? 0) : 0), total[resource])
-      return { cpus: getFree('cpus'), mem: getFree('mem'), disk: getFree('disk'), gpus: getFree('gpus') }
-    }
-    const totals = Object.entries({ ...agent.reserved_resources, '*': agent.unreserved_resources })
-    const domain = agent.domain?.fault_domain
+    const capacity = toAgentCapacity(agent)
     return {
+      ...capacity,
       id: agent.id,
-      hostname: agent.hostname,
-      attributes: { ...agent.attributes, ...(domain && { '@region': domain.region.name, '@zone': domain.zone.name }) },
-      resources: totals.map(([role, total]) => [role, subtractUsed(role, total)]),
+      resources: capacity.resources.map(([role, total]) => [role, subtract(total, listUnavailable(agent, role))]),
       isPortFree: port => hasPort(agent.resources.ports, port) && !hasPort(agent.used_resources.ports, port),
     }
   })
+}
+
+/** Lists the resources of a role that are in use, and its disks that take only volumes, such as MOUNT disks. */
+function listUnavailable(agent: z.output<typeof agentSchema>, role: string): readonly Resource[] {
+  const isVolumeDisk = ({ disk }: Resource): boolean => disk?.source !== undefined
+  const all = role === '*' ? agent.unreserved_resources_full : (agent.reserved_resources_full[role] ?? [])
+  const used = agent.used_resources_full.filter(each => (each.reservations.at(-1)?.role ?? each.role) === role)
+  return [...all.filter(isVolumeDisk), ...used.filter(each => !isVolumeDisk(each))]
+}
+
+function subtract(total: AgentResourceAmounts, resources: readonly Resource[]): AgentResourceAmounts {
+  const getRest = (wanted: keyof AgentResourceAmounts): number =>
+    resources.reduce((rest, { name, scalar }) => rest - (name === wanted ? (scalar?.value ?? 0) : 0), total[wanted])
+  return { cpus: getRest('cpus'), mem: getRest('mem'), disk: getRest('disk'), gpus: getRest('gpus') }
+}
+
+/** Returns the region of a master, or undefined if it names none. Mesos prints the flag `--domain` as JSON. */
+export async function fetchLocalRegion(master: HttpService): Promise<string | undefined> {
+  const { domain = '{}' } = await fetchMesosFlags(master)
+  try {
+    return domainSchema.parse(JSON.parse(domain)).fault_domain?.region.name
+  } catch {
+    return undefined
+  }
 }

@@ -1,146 +1,138 @@
 // Finds out whether Marathon could start instances of apps on other agents. What it can't judge, it allows.
-// Source: mesosphere/marathon ResourceMatcher.scala, PortsMatcher.scala and Constraints.scala.
 
 import { DefinitionValueWithPath } from '../../clients/marathon/definition-node.ts'
-import type { AgentResourceAmounts } from '../../clients/mesos/agent-offers.ts'
-import { type FreeAgent, fetchFreeResources } from '../../clients/mesos/free-resources.ts'
+import { fetchFreeResources, fetchLocalRegion } from '../../clients/mesos/free-resources.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { fetchGpuBehavior } from '../../cluster/dcos/gpu-behavior.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { FindShortages, Shortage } from '../../plan/facts/outages.ts'
-import type { Service } from '../../plan/facts/services.ts'
+import { countSpare, type Instance, type Service } from '../../plan/facts/services.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { createConstraintFilter, getAgentHostnameOrAttribute } from '../apps/lint/constraints.ts'
-import { isEnoughResource, resourceNames, sumResourceRequests } from '../apps/lint/placement.ts'
-import { type NormalizedAppOrPod, normalizeAppOrPod, type PlacementConstraint } from '../apps/lint/workload.ts'
-
-interface RoomyAgent extends FreeAgent {
-  readonly node: NodeName
-  readonly isActive: boolean
-}
+import { sumResourceRequests } from '../apps/lint/placement.ts'
+import { type NormalizedAppOrPod, normalizeAppOrPod } from '../apps/lint/workload.ts'
+import {
+  type Claim,
+  createOfferMatcher,
+  type Demand,
+  type MarathonRules,
+  type OfferMatcher,
+  type RoomyAgent,
+} from './offer-demands.ts'
 
 export async function fetchRoom(ctx: ClusterContext): Promise<FindShortages> {
-  const [free, { agents }] = await Promise.all([getMesosLeaderClient(ctx).then(fetchFreeResources), fetchAgents(ctx)])
-  const agentById = new Map(agents.map(agent => [agent.id, agent]))
-  return createShortageFinder(
-    free.flatMap(each => {
-      const agent = agentById.get(each.id)
-      return agent ? { ...each, node: getAgentName(ctx, agent), isActive: agent.standing === 'active' } : []
-    }),
-  )
+  const [free, registered, marathon] = await Promise.all([
+    getMesosLeaderClient(ctx).then(fetchFreeResources),
+    fetchAgents(ctx),
+    findMarathonLeader(ctx),
+  ])
+  const registeredById = new Map(registered.agents.map(agent => [agent.id, agent]))
+  const agents = free.flatMap((each): RoomyAgent | [] => {
+    const agent = registeredById.get(each.id)
+    return agent ? { ...each, node: getAgentName(ctx, agent), isActive: agent.standing === 'active' } : []
+  })
+
+  // Most clusters have one region and no GPUs, and need neither request.
+  const hasRegions = new Set(agents.map(({ attributes }) => attributes['@region'])).size > 1
+  const hasFreeGpus = agents.some(({ resources }) => resources.some(([, { gpus }]) => gpus > 0))
+  return createShortageFinder(agents, {
+    version: marathon.info.version,
+    localRegion: hasRegions ? await getMesosLeaderClient(ctx).then(fetchLocalRegion) : undefined,
+    gpuBehavior: hasFreeGpus ? await fetchGpuBehavior(await ctx.hosts.host(marathon.node)) : 'restricted',
+  })
 }
 
-/** A condition that an agent must meet, and what to say if none does. */
-type Demand = readonly [reason: string, isMetBy: (agent: RoomyAgent) => boolean, isResource?: true]
+function normalizeService({ kind, name, definition }: Service): NormalizedAppOrPod {
+  const top = new DefinitionValueWithPath(definition)
+  return normalizeAppOrPod({ kind: kind === 'pod' ? 'pod' : 'app', id: name, top })
+}
 
-const resourceWords = { cpus: 'CPUs', mem: 'memory', disk: 'disk', gpus: 'GPUs' } as const
+/** Sorts the service with the largest instances first, since a small one may take the only gap that fits a large one. */
+export function compareBySize(a: Service, b: Service): number {
+  const first = sumResourceRequests(normalizeService(a))
+  const second = sumResourceRequests(normalizeService(b))
+  return second.gpus - first.gpus || second.mem - first.mem || second.cpus - first.cpus || second.disk - first.disk
+}
 
-function createShortageFinder(agents: readonly RoomyAgent[]): FindShortages {
+/** The agents, as the instances that were placed so far have left them. */
+interface Room {
+  readonly agentByNode: ReadonlyMap<NodeName, RoomyAgent>
+  readonly closedNodes: readonly NodeName[]
+  readonly openAgents: readonly RoomyAgent[]
+  readonly claimsByAgent: Map<RoomyAgent, readonly Claim[]>
+}
+
+function createShortageFinder(agents: readonly RoomyAgent[], rules: MarathonRules): FindShortages {
   const agentByNode = new Map(agents.map(agent => [agent.node, agent]))
   return (requests, closedNodes) => {
-    const open =
-      requests.length > 0 ? agents.filter(({ node, isActive }) => isActive && !closedNodes.includes(node)) : []
-    const taken = new Map<RoomyAgent, AgentResourceAmounts[]>()
     const shortages = new Map<Service, Shortage>()
-    for (const { service, instances } of requests) {
-      const kind = service.kind === 'pod' ? 'pod' : 'app'
-      const app = normalizeAppOrPod({ kind, id: service.name, top: new DefinitionValueWithPath(service.definition) })
-      const placed = new Map(service.instances.map(instance => [instance, agentByNode.get(instance.node)]))
-      const demands = listDemands(app, agents, taken, () => [...placed.values()].flatMap(agent => agent ?? []))
-      for (const instance of instances) {
-        placed.delete(instance)
-        const agent = open.find(each => demands.every(([, isMetBy]) => isMetBy(each)))
-        if (agent) {
-          placed.set(instance, agent)
-          taken.set(agent, [...(taken.get(agent) ?? []), sumResourceRequests(app)])
-        } else shortages.set(service, { count: (shortages.get(service)?.count ?? 0) + 1, ...explain(demands, open) })
-      }
+    if (requests.length === 0) return shortages
+
+    const openAgents = agents.filter(({ node, isActive }) => isActive && !closedNodes.includes(node))
+    const room: Room = { agentByNode, closedNodes, openAgents, claimsByAgent: new Map() }
+    const requestsByService = Map.groupBy(requests, ({ service }) => service)
+    for (const [service, own] of [...requestsByService].toSorted(([a], [b]) => compareBySize(a, b))) {
+      const matcher = createOfferMatcher(normalizeService(service), service.wantedCount, agents, rules)
+      const instances = own.flatMap(request => request.instances)
+      const shortage = placeInstances(room, service, instances, matcher)
+      if (shortage) shortages.set(service, shortage)
     }
     return shortages
   }
 }
 
+type Obstacle = Pick<Shortage, 'reason' | 'isFull'>
+
+/** Places instances in the order of a drain: one at a time while others still run, and then the rest together. */
+function placeInstances(
+  room: Room,
+  service: Service,
+  instances: readonly Instance[],
+  matcher: OfferMatcher,
+): Shortage | undefined {
+  const moved: RoomyAgent[] = []
+  const place = (unmoved: readonly Instance[]): Obstacle | undefined => {
+    const peers = [...unmoved.flatMap(({ node }) => room.agentByNode.get(node) ?? []), ...moved]
+    const demands = matcher.listDemands(peers, room.claimsByAgent)
+    const agent = room.openAgents.find(each => demands.every(({ isMetBy }) => isMetBy(each)))
+    if (!agent) return explain(demands, room.openAgents)
+
+    moved.push(agent)
+    room.claimsByAgent.set(agent, [...(room.claimsByAgent.get(agent) ?? []), matcher.claim])
+    return undefined
+  }
+  const isOnClosedNode = ({ node }: Instance): boolean => room.closedNodes.includes(node)
+
+  const spare = countSpare(service, Math.min(service.wantedCount, service.servingCount))
+  const hasOthersThere = service.instances.some(
+    each => isOnClosedNode(each) && each.mayServe && !instances.includes(each),
+  )
+  const movingFirst = instances.slice(0, hasOthersThere ? undefined : Math.max(0, instances.length - spare))
+  let obstacleToMove: Obstacle | undefined
+  let unmoved = service.instances
+  for (const instance of movingFirst) {
+    unmoved = unmoved.filter(each => each !== instance)
+    obstacleToMove = place(unmoved)
+    if (obstacleToMove) break
+  }
+  const unmovedCount = instances.length - moved.length
+
+  const survivors = unmoved.filter(each => !isOnClosedNode(each))
+  let obstacle: Obstacle | undefined
+  while (moved.length < instances.length && !obstacle) obstacle = place(survivors)
+
+  if (obstacle) return { ...obstacle, count: obstacleToMove ? unmovedCount : instances.length - moved.length }
+  if (!obstacleToMove) return undefined
+  // GROUP_BY and CLUSTER hold an app in a group for as long as one of its instances runs there.
+  return { count: unmovedCount, reason: `${obstacleToMove.reason} until all of them have ended`, fitsAfterDrain: true }
+}
+
 /** Names the first demand after which no agent is left. */
-function explain(demands: readonly Demand[], open: readonly RoomyAgent[]): Omit<Shortage, 'count'> {
-  let left = open
-  for (const [reason, isMetBy, isFull] of open.length > 0 ? demands : []) {
+function explain(demands: readonly Demand[], openAgents: readonly RoomyAgent[]): Obstacle {
+  let left = openAgents
+  for (const { reason, isMetBy, isResource } of openAgents.length > 0 ? demands : []) {
     left = left.filter(isMetBy)
-    if (left.length === 0) return { reason, ...(isFull && { isFull }) }
+    if (left.length === 0) return { reason, ...(isResource && { isFull: true }) }
   }
   return { reason: 'no other agent is active' }
-}
-
-function listDemands(
-  app: NormalizedAppOrPod,
-  agents: readonly RoomyAgent[],
-  taken: ReadonlyMap<RoomyAgent, readonly AgentResourceAmounts[]>,
-  listPlaced: () => readonly RoomyAgent[],
-): readonly Demand[] {
-  const accepted = app.acceptedRoles.items.flatMap(({ text }) => text ?? [])
-  // The default of DC/OS (dcos/dcos packages/marathon/extra/marathon.sh).
-  const roles = accepted.length > 0 ? accepted : ['*']
-  const listUsable = ({ resources }: RoomyAgent) =>
-    resources.flatMap(([role, amounts]) => (roles.includes(role) ? amounts : []))
-  const sum = (list: readonly AgentResourceAmounts[], name: keyof AgentResourceAmounts): number =>
-    list.reduce((total, amounts) => total + amounts[name], 0)
-  const needed = sumResourceRequests(app)
-  const forRoles = accepted.some(role => role !== '*') ? ` for the role ${roles.join(' or ')}` : ''
-  return [
-    ...app.constraints.map((constraint): Demand => {
-      const allows = createConstraintFilter(constraint, agents)
-      return [
-        `no other agent meets its constraint ${constraint.field}:${constraint.operator}`,
-        agent => allows(agent) && fitsBeside(constraint, agent, listPlaced()),
-      ]
-    }),
-    ...resourceNames.map(
-      (name): Demand => [
-        `no other agent has the ${resourceWords[name]} free${forRoles}`,
-        agent =>
-          needed[name] === 0 ||
-          isEnoughResource(sum(listUsable(agent), name) - sum(taken.get(agent) ?? [], name), needed[name]),
-        true,
-      ],
-    ),
-    ...listHostPorts(app).map(
-      (port): Demand => [
-        `no other agent has the port ${port} free`,
-        agent => agent.isPortFree(port) && !listPlaced().includes(agent),
-      ],
-    ),
-  ]
-}
-
-/** Judges the operators that look at the app's other instances. */
-function fitsBeside(constraint: PlacementConstraint, agent: RoomyAgent, placed: readonly RoomyAgent[]): boolean {
-  const { field, operator, value = '' } = constraint
-  const own = getAgentHostnameOrAttribute(agent, field)
-  if (own === undefined) return true
-  const groups = Map.groupBy(placed, other => getAgentHostnameOrAttribute(other, field))
-  const count = groups.get(own)?.length ?? 0
-  const number = Number.parseInt(value, 10) || 0
-  switch (operator.toUpperCase()) {
-    case 'UNIQUE':
-      return count === 0
-    case 'MAX_PER':
-      return count < number
-    case 'GROUP_BY':
-      return count === 0 || (groups.size >= number && groups.values().every(group => group.length >= count))
-    case 'CLUSTER':
-      return value === '' ? count === placed.length : own === value
-    case 'IS':
-      return own === value
-    default:
-      return true
-  }
-}
-
-function listHostPorts({ top }: NormalizedAppOrPod): readonly number[] {
-  const container = top.at('container')
-  const ports = [
-    ...(top.at('requirePorts').value === true ? top.at('portDefinitions').items.map(each => each.at('port')) : []),
-    ...[container.at('portMappings'), container.at('docker', 'portMappings')]
-      .concat(top.at('containers').items.map(each => each.at('endpoints')))
-      .flatMap(({ items }) => items.map(each => each.at('hostPort'))),
-  ]
-  return ports.flatMap(({ number }) => number || [])
 }

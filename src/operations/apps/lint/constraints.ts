@@ -18,7 +18,7 @@ export function createConstraintFilter(
   agents: readonly AgentCapacity[],
 ): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
-  if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
+  if ([field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
   const getAgentValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
@@ -38,12 +38,6 @@ export function createConstraintFilter(
       return agent => getAgentValue(agent) !== undefined
   }
 }
-
-/**
- * True if agents can be checked against this constraint field. False for `@` fields other than `@hostname`: Mesos
- * doesn't list regions and zones among the attributes.
- */
-const isKnownField = (fieldName: string): boolean => !fieldName.startsWith('@') || fieldName === '@hostname'
 
 export const isHostnameField = (fieldName: string): boolean => fieldName === 'hostname' || fieldName === '@hostname'
 
@@ -81,8 +75,7 @@ export function hasConstraintRegexTimedOut(
  * Returns how many distinct values of the constraint's field the instances need. GROUP_BY fills no group twice until it
  * has seen as many groups as it names (mesosphere/marathon Constraints.scala).
  */
-export function countDistinctValuesNeeded({ field, operator, value }: PlacementConstraint, instances: number): number {
-  if (!isKnownField(field)) return 0
+export function countDistinctValuesNeeded({ operator, value }: PlacementConstraint, instances: number): number {
   const constraintNumber = Number.parseInt(value ?? '', 10)
   switch (operator.toUpperCase()) {
     case 'UNIQUE':

@@ -82,9 +82,15 @@ export const listResourceRequests = (
   ...(resourceName === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
+/** What Marathon takes for a pod's executor, where the pod does not say (mesosphere/marathon pod.raml). */
+const defaultExecutorResources: AgentResourceAmounts = { cpus: 0.1, mem: 32, disk: 10, gpus: 0 }
+
 export function sumResourceRequests(appOrPod: NormalizedAppOrPod): AgentResourceAmounts {
-  const sumResource = (resourceName: keyof AgentResourceAmounts) =>
-    listResourceRequests(appOrPod, resourceName).reduce((requestTotal, { number = 0 }) => requestTotal + number, 0)
+  const sumResource = (resourceName: keyof AgentResourceAmounts): number => {
+    const requested = listResourceRequests(appOrPod, resourceName).reduce((total, { number = 0 }) => total + number, 0)
+    const hasDefault = appOrPod.kind === 'pod' && !appOrPod.top.at('executorResources', resourceName).isSet
+    return hasDefault ? requested + defaultExecutorResources[resourceName] : requested
+  }
   return { cpus: sumResource('cpus'), mem: sumResource('mem'), disk: sumResource('disk'), gpus: sumResource('gpus') }
 }
 

@@ -102,7 +102,10 @@ function podToWorkload(podDefinition: DefinitionValueWithPath, podId: string): N
     upgradeStrategy: schedulingField.at('upgrade'),
     role: podDefinition.at('role'),
     acceptedRoles: placementField.at('acceptedResourceRoles'),
-    resourceBlocks: containers.map(container => container.definition.at('resources')),
+    resourceBlocks: [
+      ...containers.map(container => container.definition.at('resources')),
+      podDefinition.at('executorResources'),
+    ],
     persistentVolumes: podDefinition.at('volumes').items.filter(isPersistent),
   }
 }

@@ -49,3 +49,18 @@ test('without files, the running apps are checked', async () => {
 
   expect(findings).toMatchObject([{ rule: 'no-agent-fits', app: '/other', file: 'live' }])
 })
+
+test.each([
+  [['@zone', 'LIKE', 'eu-a'], []],
+  [['@zone', 'LIKE', 'eu-b'], ['None of 3 agents satisfies @zone LIKE eu-b.']],
+  [['@zone', 'UNIQUE'], [expect.stringContaining('2 instances need 2 different values of @zone')]],
+])("the constraint %j is compared with the agents' fault domains", async (constraint, messages) => {
+  const fake = fakeContext()
+  const domain = { fault_domain: { region: { name: 'eu' }, zone: { name: 'eu-a' } } }
+  for (const agent of fake.agents) agent.placement = { domain }
+  const cluster = withServices(fake.ctx, { 8080: fakeMarathon([{ ...app, constraints: [constraint] }]) })
+
+  const { findings } = await lintAgainstCluster(cluster, [])
+
+  expect(findings.filter(({ rule }) => rule === 'no-agent-fits').map(({ message }) => message)).toEqual(messages)
+})

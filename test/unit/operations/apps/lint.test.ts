@@ -300,7 +300,7 @@ const placements: Readonly<Record<string, readonly [bad: object, says: string, f
     'It needs 4.5 CPUs, and no agent that it can use has more than 4.',
     { cpus: 4 },
   ],
-  'a pod that is too large as a whole': [pod(2.1), 'It needs 4.2 CPUs', pod(2)],
+  'a pod that is too large with its executor': [pod(2), 'It needs 4.1 CPUs', pod(1.95)],
   'more memory than the agents of its rack have': [
     { mem: 10_000, constraints: [['rack', 'IS', 'r1']] },
     'It needs 10000 MB of memory, and no agent that it can use has more than 8192.',
