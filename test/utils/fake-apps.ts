@@ -90,6 +90,7 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
         leader: '127.0.0.11:8080',
         marathon_config: { mesos_role: '*' },
       })
+    if (path === '/v2/queue') return json({ queue: [] })
     if (path === '/v2/deployments') {
       const listed = fake.deployments.filter(({ left }) => left > 0)
       for (const each of listed) each.left--
