@@ -6,7 +6,9 @@ import { writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from '../services/json.ts'
+import { followHealth } from './health-checks.ts'
 import { call, eventsIn } from './http-api.ts'
+import { signalTree } from './process-tree.ts'
 
 const {
   MESOS_AGENT_ENDPOINT: agent,
@@ -23,7 +25,9 @@ const send = (body: JsonObject) =>
 
 /** By their uuid. They are sent again with each subscription. */
 const unacknowledged = new Map<string, JsonObject>()
-let kill = (): void => process.exit()
+let kill = (_policy?: Json): void => process.exit()
+/** Only a framework with this capability is told that a task is ending. */
+let knowsTaskKilling = false
 
 async function report(task: JsonObject, state: string, more: JsonObject = {}): Promise<void> {
   // An agent drops updates whose uuid is not of version 4, and crashes at its next start.
@@ -74,45 +78,28 @@ async function pretendToBeLibprocess(): Promise<void> {
   writeFileSync(`${runFolder}/pids/libprocess.pid`, `executor(1)@127.0.0.1:${port}`)
 }
 
-/** Follows a task's check for as long as the task runs, and reports each change. */
-async function follow<T>(check: Json, signal: AbortSignal, look: () => Promise<T>, tell: (result: T) => unknown) {
-  await sleep(numberAt(check, 'delay_seconds') * 1000)
-  for (let last: T | undefined; !signal.aborted; await sleep(numberAt(check, 'interval_seconds') * 1000)) {
-    const result = await look()
-    if (result !== last && !signal.aborted) await tell(result)
-    last = result
+/** Runs a task's `check` for as long as the task runs, and reports each change. */
+async function followReadiness(task: JsonObject, signal: AbortSignal): Promise<void> {
+  const script = textAt(objectAt(objectAt(task.check, 'command'), 'command'), 'value')
+  await sleep(numberAt(task.check, 'delay_seconds') * 1000)
+
+  let lastCode: number | undefined
+  while (!signal.aborted) {
+    const code = Number((await once(spawn('/bin/sh', ['-c', script]), 'exit'))[0])
+    if (code !== lastCode && !signal.aborted)
+      await report(task, 'TASK_RUNNING', {
+        check_status: { type: 'COMMAND', command: { exit_code: code } },
+        reason: 'REASON_TASK_CHECK_STATUS_UPDATED',
+      })
+    lastCode = code
+    await sleep(numberAt(task.check, 'interval_seconds') * 1000)
   }
 }
 
-/** Only a check by HTTP is run. Like that, any other has no result before its delay. */
-function followHealth(task: JsonObject, signal: AbortSignal): Promise<void> {
-  const { port, path } = objectAt(task.health_check, 'http')
-  const ask = () => fetch(`http://${agent?.split(':')[0]}:${port}${path}`).then(({ status }) => status < 400)
-  let isInGracePeriod = true
-  return follow(
-    objectAt(task, 'health_check'),
-    signal,
-    async () => !port || ask().catch(() => false),
-    healthy => {
-      isInGracePeriod &&= !healthy
-      const reason = 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED'
-      return isInGracePeriod || report(task, 'TASK_RUNNING', { healthy, reason })
-    },
-  )
-}
-
-function followReadiness(task: JsonObject, signal: AbortSignal): Promise<void> {
-  const script = textAt(objectAt(objectAt(task.check, 'command'), 'command'), 'value')
-  return follow(
-    objectAt(task, 'check'),
-    signal,
-    async () => Number((await once(spawn('/bin/sh', ['-c', script]), 'exit'))[0]),
-    exit_code =>
-      report(task, 'TASK_RUNNING', {
-        check_status: { type: 'COMMAND', command: { exit_code } },
-        reason: 'REASON_TASK_CHECK_STATUS_UPDATED',
-      }),
-  )
+/** Without a kill policy, a task gets what is left of the 5 s in which its executor must shut down. */
+function getGraceMs(policy: Json | undefined): number {
+  const { nanoseconds = 3e9 } = objectAt(policy, 'grace_period')
+  return Number(nanoseconds) / 1e6
 }
 
 async function run(task: JsonObject): Promise<never> {
@@ -127,33 +114,56 @@ async function run(task: JsonObject): Promise<never> {
     ? spawn(docker, ['run', ...listDockerArguments(task, containerName), ...command], { stdio: 'inherit' })
     : spawn('/bin/sh', command, { stdio: 'inherit', env })
   const ended = once(child, 'exit')
+  const checks = new AbortController()
   let isKilled = false
-  kill = () => {
-    isKilled = true
+  let isUnhealthy = false
+
+  // A drain brings a kill policy of its own, which may shorten the wait of an earlier kill.
+  kill = policy => {
+    checks.abort()
+    if (!isKilled && knowsTaskKilling) void report(task, 'TASK_KILLING')
     if (containerName) spawn(docker, ['stop', '-t', '0', containerName])
-    else child.kill()
+    else if (!isKilled) signalTree(child, 'SIGTERM')
+    if (!containerName) setTimeout(() => signalTree(child, 'SIGKILL'), getGraceMs(policy ?? task.kill_policy))
+    isKilled = true
   }
+
   const unchecked = task.check ? { check_status: { type: 'COMMAND', command: {} } } : {}
   await report(task, 'TASK_STARTING', unchecked)
-  await report(task, 'TASK_RUNNING', unchecked)
-  const checks = new AbortController()
-  if (task.health_check) void followHealth(task, checks.signal)
+  if (!isKilled) await report(task, 'TASK_RUNNING', unchecked)
   if (task.check) void followReadiness(task, checks.signal)
+  if (task.health_check)
+    void followHealth(objectAt(task, 'health_check'), {
+      host: agent?.split(':')[0] ?? '',
+      env,
+      signal: checks.signal,
+      report: healthy => report(task, 'TASK_RUNNING', { healthy, reason: 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED' }),
+      giveUp: () => {
+        isUnhealthy = true
+        kill()
+      },
+    })
+
   await ended
   checks.abort()
+  kill = () => undefined
   const byItself = child.exitCode === 0 ? 'TASK_FINISHED' : 'TASK_FAILED'
-  await report(task, isKilled ? 'TASK_KILLED' : byItself)
+  await report(task, isKilled ? 'TASK_KILLED' : byItself, isUnhealthy ? { healthy: false } : {})
   while (unacknowledged.size > 0) await sleep(100)
   process.exit()
 }
 
 function receive(event: Json): void {
   const type = textAt(event, 'type')
+  if (type === 'SUBSCRIBED') {
+    const capabilities = listAt(objectAt(objectAt(event, 'subscribed'), 'framework_info'), 'capabilities')
+    knowsTaskKilling = capabilities.some(each => textAt(each, 'type') === 'TASK_KILLING_STATE')
+  }
   if (type === 'LAUNCH') void run(objectAt(objectAt(event, 'launch'), 'task'))
   // The lab's pods have one task that runs.
   const [ofPod] = listAt(objectAt(objectAt(event, 'launch_group'), 'task_group'), 'tasks').filter(isObject)
   if (ofPod) void run(ofPod)
-  if (type === 'KILL' || type === 'SHUTDOWN') kill()
+  if (type === 'KILL' || type === 'SHUTDOWN') kill(objectAt(event, 'kill').kill_policy)
   if (type === 'SHUTDOWN') setTimeout(() => process.exit(), 1000)
   if (type === 'ACKNOWLEDGED') unacknowledged.delete(textAt(objectAt(event, 'acknowledged'), 'uuid'))
 }

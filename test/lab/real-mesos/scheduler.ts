@@ -244,11 +244,14 @@ export class Scheduler {
 const roleOf = (offer: Json | undefined): string => textAt(objectAt(offer, 'allocation_info'), 'role')
 const isReserved = (resource: Json): boolean => listAt(resource, 'reservations').length > 0
 
+/** On a busy machine, the lab's programs may take long to start. They are never killed for that. */
+const patientCheck = { delay_seconds: 0, interval_seconds: 1, consecutive_failures: 2 ** 31 - 1 }
+
 function toRun({ command, env, healthPath: path }: Program, port: number): JsonObject {
   const variables = Object.entries({ ...env, PORT0: port }).map(([name, value]) => ({ name, value: String(value) }))
   return {
     command: { value: command, environment: { variables } },
-    ...(path && { health_check: { type: 'HTTP', http: { port, path }, delay_seconds: 0, interval_seconds: 1 } }),
+    ...(path && { health_check: { type: 'HTTP', http: { port, path }, ...patientCheck } }),
   }
 }
 
