@@ -249,9 +249,11 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
   )
 }
 
+export const isOnlyScaled = ({ fields }: ComparedApp): boolean =>
+  fields.every(field => field === 'instances' || field === 'scaling')
+
 function describeUpdate(app: ComparedApp): string {
-  const isOnlyScaled = app.fields.every(changedField => changedField === 'instances' || changedField === 'scaling')
-  const taskFateText = isOnlyScaled
+  const taskFateText = isOnlyScaled(app)
     ? describeScaling(app.instancesNow - app.instancesThen)
     : `${app.instancesNow === 1 ? 'its task is' : `its ${app.instancesNow} tasks are`} replaced`
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${taskFateText}.`

@@ -40,7 +40,7 @@ ${runExitCodesHelp}`
       helpValue: 'COUNT|SHARE%',
     }),
     prune: Flags.string({ description: 'also delete apps of this group that no file has', helpValue: '/GROUP' }),
-    ...buildAcceptRiskFlags(['skipped-files', 'empty-group', 'lose-volumes', 'leave-data:NAME']),
+    ...buildAcceptRiskFlags(['skipped-files', 'empty-group', 'app-outage:NAME', 'lose-volumes', 'leave-data:NAME']),
   }
 
   async run() {

@@ -17,7 +17,7 @@ export default class AppsCancel extends BaseCommand {
   }
   static override flags = {
     ...planAndRunFlags,
-    ...buildAcceptRiskFlags(['lose-volumes']),
+    ...buildAcceptRiskFlags(['app-outage:NAME', 'lose-volumes']),
     stop: Flags.boolean({ description: 'only stop it, and keep the new definitions' }),
   }
 

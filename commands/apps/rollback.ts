@@ -11,7 +11,7 @@ export default class AppsRollback extends BaseCommand {
 ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> apps rollback /shop/web']
   static override args = { id: stringArgumentWithoutStdin({ description: 'id of the app', required: true }) }
-  static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(['lose-volumes']) }
+  static override flags = { ...planAndRunFlags, ...buildAcceptRiskFlags(['app-outage:NAME', 'lose-volumes']) }
 
   async run() {
     const { args, flags } = await this.parse(AppsRollback)

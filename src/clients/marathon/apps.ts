@@ -1,10 +1,11 @@
 // Reads, creates, changes and removes a single app or pod in Marathon.
 
 import { z } from 'zod'
+import { isObject } from '../../base/same-json.ts'
 import { rejectedRequestError } from '../http/refusal.ts'
-import { type HttpService, parseJsonResponse, UnexpectedResponseError } from '../http/service.ts'
+import { fetchServiceJson, type HttpService, parseJsonResponse, UnexpectedResponseError } from '../http/service.ts'
 import { beginDeployment } from './begin-deployment.ts'
-import { normalizeDefinition } from './definition.ts'
+import { normalizeDefinition, toSubmittableDefinition } from './definition.ts'
 import { type AppDefinition, appDefinitionSchema } from './groups.ts'
 import { fetchDeployments } from './marathon.ts'
 import type { MarathonSettings } from './rules/settings.ts'
@@ -68,16 +69,26 @@ const emptyFields = {
 }
 
 /**
- * Changes the number of instances, and returns the deployment id. `executorResources` and `resourceLimits` are sent
- * too, because Marathon would drop them otherwise (AppConversion.scala).
+ * Changes the number of instances, and returns the deployment id.
+ * @param force ends the deployments that lock the app, without rolling them back
  * @throws UnexpectedResponseError like `createOrReplaceAppOrPod`
  */
-export const setAppInstanceCount = (
+export function setInstanceCount(
   marathon: HttpService,
-  { id, executorResources, resourceLimits }: AppDefinition,
-  instanceCount: number,
-): Promise<string> =>
-  beginDeployment(marathon, 'PUT', pathOf('app', id), { instances: instanceCount, executorResources, resourceLimits })
+  kind: AppOrPodKind,
+  live: AppDefinition,
+  instances: number,
+  { force = false }: { readonly force?: boolean } = {},
+): Promise<string> {
+  const path = `${pathOf(kind, live.id)}${force ? '?force=true' : ''}`
+  if (kind === 'pod') {
+    const scaling = { ...(isObject(live.scaling) ? live.scaling : { kind: 'fixed' }), instances }
+    return beginDeployment(marathon, 'PUT', path, { ...toSubmittableDefinition(live), scaling })
+  }
+  // Marathon would drop these two fields unless they are sent (AppConversion.scala).
+  const { executorResources, resourceLimits } = live
+  return beginDeployment(marathon, 'PUT', path, { instances, executorResources, resourceLimits })
+}
 
 /** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `createOrReplaceAppOrPod` */
 export const switchAppToStoredVersion = (marathon: HttpService, appId: string, appVersion: string): Promise<string> =>
@@ -92,6 +103,19 @@ export async function fetchDefinitionAtVersion(
 ): Promise<AppDefinition> {
   const requestPath = `${pathOf(kind, appId)}${kind === 'app' ? '/' : '::'}versions/${encodeURIComponent(appVersionTimestamp)}`
   return parseJsonResponse(marathon, requestPath, await marathon.request({ path: requestPath }), appDefinitionSchema)
+}
+
+const versionsSchema = z.array(z.string())
+
+/** Returns the versions that Marathon has stored of an app or pod. @throws UnexpectedResponseError */
+export async function fetchStoredVersions(
+  marathon: HttpService,
+  kind: AppOrPodKind,
+  id: string,
+): Promise<readonly string[]> {
+  if (kind === 'pod') return fetchServiceJson(marathon, `${pathOf(kind, id)}::versions`, versionsSchema)
+  const schema = z.object({ versions: versionsSchema })
+  return (await fetchServiceJson(marathon, `${pathOf(kind, id)}/versions`, schema)).versions
 }
 
 const appWithTasksSchema = z.object({

@@ -88,6 +88,18 @@ export function getInstanceCount(appOrPodKind: AppOrPodKind, definition: AppDefi
   return isObject(scaling) && typeof scaling.instances === 'number' ? scaling.instances : 1
 }
 
+/** True if Marathon would only scale the app or pod to get from one definition to the other. */
+export function differsOnlyInCount(
+  kind: AppOrPodKind,
+  definition: AppDefinition,
+  otherDefinition: AppDefinition,
+  settings?: MarathonSettings,
+): boolean {
+  if (getInstanceCount(kind, definition) === getInstanceCount(kind, otherDefinition)) return false
+  const fields = diffDefinitionFields(kind, definition, otherDefinition, settings)
+  return fields.every(field => field === 'instances' || field === 'scaling')
+}
+
 /** Returns what an operator must provide before the app can run. */
 export function listAppPrerequisites(
   definition: AppDefinition,

@@ -1,6 +1,11 @@
 // Plans the deployment of app definitions from files.
 
-import { buildDeployAppsPlan, type ComparedApp, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
+import {
+  buildDeployAppsPlan,
+  type ComparedApp,
+  isOnlyScaled,
+  selectAppsToDeploy,
+} from '../../../runbooks/deploy-apps.ts'
 import {
   type BlueGreenOptions,
   formatBlueGreenPlanNote,
@@ -24,6 +29,7 @@ import { findLeaveDataRisks } from './deploy/left-folders.ts'
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
 import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
+import { describeLowerCounts } from './lowering/assess.ts'
 import { describeSkippedFiles, findPruneRisks } from './prune-risks.ts'
 import { warnOfShrunkServices } from './shrunk-services.ts'
 import { checkUnknownFields } from './unknown-fields.ts'
@@ -119,10 +125,16 @@ export async function planAppsApply(
   )
   const sideBySideApps = desiredApps.filter(({ id }) => replacedApps.some(replaced => replaced.id === id))
   const leaveDataRisks = await findLeaveDataRisks(ctx, sideBySideApps, liveApps)
+  const loweringNotes = await describeLowerCounts(ctx, comparedApps)
   const shrinkNotes = await warnOfShrunkServices(ctx, liveApps, desiredApps)
   return withVolumesOfDeletedApps(
     ctx,
-    addNotes(plan, [...[...risks, ...leaveDataRisks].map(riskNote), ...shrinkNotes, ...warnings.map(alsoInReport)]),
+    addNotes(plan, [
+      ...[...risks, ...leaveDataRisks].map(riskNote),
+      ...loweringNotes,
+      ...shrinkNotes,
+      ...warnings.map(alsoInReport),
+    ]),
     liveApps,
   )
 }
@@ -134,8 +146,7 @@ const rollbackNote =
  * True if the deployment replaces the app's tasks. A new, stopped or merely scaled app has no old version to take over
  * from.
  */
-const isReplaced = ({ status, fields, instancesNow }: ComparedApp): boolean =>
-  status === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
+const isReplaced = (app: ComparedApp): boolean => app.status === 'differs' && app.instancesNow > 0 && !isOnlyScaled(app)
 
 /**
  * Refuses to deploy over an unfinished deployment.

@@ -3,16 +3,18 @@
 import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.ts'
 import { OperationError, refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { cancelDeploymentWithoutRollback, rollBackDeployment } from '../../clients/marathon/apps.ts'
-import { fetchIdsCreatedBy } from '../../clients/marathon/created-apps.ts'
+import { cancelDeploymentWithoutRollback } from '../../clients/marathon/apps.ts'
+import { fetchDeploymentActions, listCreatedIds } from '../../clients/marathon/deployment-actions.ts'
 import { fetchDeployments, listAffectedIds, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes } from '../../plan/notes.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-deployment.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
+import { assessRollback, listRollbackNotes, performRollback } from './lowering/roll-back.ts'
 
 /** Finds a deployment by its id, or by an app or pod that it changes. Marathon allows only one per app at a time. */
 async function findDeployment(ctx: ClusterContext, idOrPath: string): Promise<MarathonDeployment | undefined> {
@@ -42,9 +44,18 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
     ],
     within: getGateTimeouts(ctx.file).agent.within,
   })
-  const createdIds = noRollback ? [] : await fetchIdsCreatedBy((await findMarathonLeader(ctx)).marathon, deployment.id)
-  return createdIds.length === 0 ? plan : withVolumesOfDeletedApps(ctx, plan, await fetchLiveApps(ctx), createdIds)
+  if (noRollback) return plan
+
+  const rollback = await assessRollback(ctx, deployment.id)
+  const isInSteps = rollback.lowerings.some(({ whyAtOnce }) => whyAtOnce === undefined)
+  const noted = addNotes(plan, [...listRollbackNotes(rollback), ...(isInSteps ? [interruptionNote] : [])])
+  const { marathon } = await findMarathonLeader(ctx)
+  const createdIds = listCreatedIds(await fetchDeploymentActions(marathon, deployment.id))
+  return createdIds.length === 0 ? noted : withVolumesOfDeletedApps(ctx, noted, await fetchLiveApps(ctx), createdIds)
 }
+
+const interruptionNote =
+  'The first step ends the deployment. If dcosctl is interrupted after that, lower the count the rest of the way with `dcosctl apps apply`.'
 
 export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
   /**
@@ -56,8 +67,8 @@ export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
   async perform({ deployment: deploymentId, how, changes: affectedAppsAndPods, within }, ctx, stepContext) {
     if (!(await findDeployment(ctx, deploymentId)))
       throw new OperationError('it has ended meanwhile, and nothing was undone')
-    const { marathon } = await findMarathonLeader(ctx)
-    await (how === 'stop' ? cancelDeploymentWithoutRollback : rollBackDeployment)(marathon, deploymentId)
+    if (how === 'stop') await cancelDeploymentWithoutRollback((await findMarathonLeader(ctx)).marathon, deploymentId)
+    else await performRollback(ctx, await assessRollback(ctx, deploymentId), within, stepContext)
     for (const affectedAppOrPod of affectedAppsAndPods)
       await waitForAppDeployments(ctx, { ...affectedAppOrPod, within }, stepContext).catch((error: unknown) => {
         throw error instanceof DeploymentStalledError ? new OperationError(error.progressMessage) : error

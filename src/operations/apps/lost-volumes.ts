@@ -40,7 +40,7 @@ export async function withVolumesOfDeletedApps(
   ctx: ClusterContext,
   plan: DcosPlan,
   liveApps: readonly AppOrPod[],
-  deletedIds = listActions(plan).flatMap(action => (action.do === 'remove-app' ? action.id : [])),
+  deletedIds: readonly string[] = listActions(plan).flatMap(action => (action.do === 'remove-app' ? action.id : [])),
 ): Promise<DcosPlan> {
   const ids = liveApps
     .filter(

@@ -14,9 +14,14 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { addNotes, type KeyNote } from '../../plan/notes.ts'
+import { listActions } from '../../plan/types.ts'
 import { fetchLiveApps } from './app-sources.ts'
+import { assessReturnToVersion } from './deploy/change-app.ts'
 import { findMarathonLbApps, getAppLabel } from './deploy/side-by-side.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
+import { assessLowerings, toLoweringNote } from './lowering/assess.ts'
+import { assessRollback, listRollbackNotes } from './lowering/roll-back.ts'
 
 /**
  * Returns the plan for `apps rollback`, without changing anything.
@@ -46,5 +51,24 @@ export async function planAppRollback(ctx: ClusterContext, appId: string): Promi
     balancerAppIds: balancerIds,
     timing: getGateTimeouts(ctx.file).agent,
   })
-  return withVolumesOfDeletedApps(ctx, plan, liveApps)
+  const notes = [...(await describeLowerCount(ctx, appId, oldAppVersion)), ...(await describeLastInstance(ctx, plan))]
+  return withVolumesOfDeletedApps(ctx, addNotes(plan, notes), liveApps)
+}
+
+/** The app has a count to lower if somebody has scaled it up since the deployment began. */
+async function describeLowerCount(ctx: ClusterContext, appId: string, version: string): Promise<readonly KeyNote[]> {
+  const lowering = await assessReturnToVersion(ctx, appId, version)
+  if (lowering) return [toLoweringNote(lowering)]
+
+  const { marathon } = await findMarathonLeader(ctx)
+  const [deploymentId] = await findDeploymentsAffecting(marathon, 'app', appId)
+  return deploymentId === undefined ? [] : listRollbackNotes(await assessRollback(ctx, deploymentId))
+}
+
+/** The new version needs no acceptance, since the old one takes its traffic. */
+async function describeLastInstance(ctx: ClusterContext, plan: DcosPlan): Promise<readonly KeyNote[]> {
+  const scalings = listActions(plan).filter(action => action.do === 'scale-app')
+  const changes = scalings.map(({ kind, id, instances }) => ({ kind, id, newCount: instances }))
+  const lowerings = await assessLowerings(ctx, changes)
+  return lowerings.filter(({ isOutage }) => !isOutage).map(toLoweringNote)
 }

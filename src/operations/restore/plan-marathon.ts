@@ -17,6 +17,7 @@ import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
 import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
+import { describeLowerCounts } from '../apps/lowering/assess.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 import { unlessUnreadable } from './schedulers/assess-path.ts'
 import { findRedeployments } from './schedulers/find-restarts.ts'
@@ -66,6 +67,7 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const noted = addNotesFirst(plan, [
     ...(await checkOlderSettings(ctx, manifest, options, listSdkSchedulers(redefined))),
     ...(await findRedeployments(ctx, running)),
+    ...(await describeLowerCounts(ctx, options.how === 'merge' ? [] : appDiffs)),
   ])
   return withVolumesOfDeletedApps(ctx, noted, liveState.apps)
 }

@@ -6,15 +6,18 @@ import {
   fetchCurrentDefinition,
   fetchDefinitionAtVersion,
   findDeploymentsAffecting,
-  rollBackDeployment,
-  setAppInstanceCount,
+  setInstanceCount,
   switchAppToStoredVersion,
 } from '../../../clients/marathon/apps.ts'
 import { isTemporaryApp } from '../../../clients/marathon/blue-green-labels.ts'
-import { diffDefinitionFields, getInstanceCount } from '../../../clients/marathon/definition.ts'
+import { diffDefinitionFields, differsOnlyInCount, getInstanceCount } from '../../../clients/marathon/definition.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
+import { assessLowerings, type Lowering } from '../lowering/assess.ts'
+import { lowerInSteps } from '../lowering/lower-in-steps.ts'
+import { assessRollback, performRollback } from '../lowering/roll-back.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
 
@@ -31,11 +34,17 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
   },
 
   async perform(action, ctx, stepContext) {
-    const { id, instances } = action
+    const { id, instances, within } = action
     const { marathon } = await findMarathonLeader(ctx)
     const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
-    if (liveApp && getInstanceCount('app', liveApp) !== instances)
-      stepContext.log(`deployment ${await setAppInstanceCount(marathon, liveApp, instances)}`)
+    const [lowering] = await assessLowerings(ctx, [{ kind: 'app', id, newCount: instances }])
+    if (liveApp && lowering) {
+      // The temporary app is on its way out, and the old version takes its traffic.
+      const mayGoDown = isTemporaryApp({ definition: liveApp })
+      await lowerInSteps(ctx, lowering, { within, mayGoDown }, stepContext)
+    } else if (liveApp && getInstanceCount('app', liveApp) !== instances) {
+      stepContext.log(`deployment ${await setInstanceCount(marathon, 'app', liveApp, instances)}`)
+    }
     await waitForAppDeployments(ctx, action, stepContext)
     const appAfterScaling = await fetchCurrentDefinition(marathon, 'app', id)
     if (!appAfterScaling || getInstanceCount('app', appAfterScaling) !== instances)
@@ -53,18 +62,45 @@ export const returnToVersionHandler: ActionHandler<'return-to-version'> = {
 
   async perform(action, ctx, stepContext) {
     const { id, version } = action
-    const { marathon, isThere, underWay: deploymentIds } = await readState(action, ctx)
+    const { isThere, underWay: deploymentIds } = await readState(action, ctx)
     if (!isThere && deploymentIds.length > 0) {
       // Roll back the abandoned deployment first: Marathon refuses a new one until it ends.
-      for (const abandonedDeploymentId of deploymentIds) await rollBackDeployment(marathon, abandonedDeploymentId)
+      for (const deploymentId of deploymentIds)
+        await performRollback(ctx, await assessRollback(ctx, deploymentId), action.within, stepContext)
       await waitForAppDeployments(ctx, action, stepContext)
     }
-    if (!(await readState(action, ctx)).isThere)
-      stepContext.log(`deployment ${await switchAppToStoredVersion(marathon, id, version)}`)
+    if (!(await readState(action, ctx)).isThere) await switchToVersion(action, ctx, stepContext)
     await waitForAppDeployments(ctx, action, stepContext)
     if (!(await readState(action, ctx)).isThere) throw new OperationError(`${id} did not return to version ${version}`)
     return `${id} is as in version ${version}`
   },
+}
+
+async function switchToVersion(
+  { id, version, within }: ActionOf<'return-to-version'>,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<void> {
+  const lowering = await assessReturnToVersion(ctx, id, version)
+  if (lowering) return lowerInSteps(ctx, lowering, { within }, stepContext)
+
+  const { marathon } = await findMarathonLeader(ctx)
+  stepContext.log(`deployment ${await switchAppToStoredVersion(marathon, id, version)}`)
+}
+
+/** Returns undefined unless the stored version only has a lower count, and that needs care. */
+export async function assessReturnToVersion(
+  ctx: ClusterContext,
+  id: string,
+  version: string,
+): Promise<Lowering | undefined> {
+  const { marathon } = await findMarathonLeader(ctx)
+  const live = await fetchCurrentDefinition(marathon, 'app', id)
+  const stored = await fetchDefinitionAtVersion(marathon, id, version)
+  if (!live || !differsOnlyInCount('app', stored, live)) return undefined
+
+  const [lowering] = await assessLowerings(ctx, [{ kind: 'app', id, newCount: getInstanceCount('app', stored) }])
+  return lowering
 }
 
 async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {

@@ -1,17 +1,18 @@
 // Deploys one app or pod, and waits for the deployment to end.
 
 import { OperationError } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import {
   createOrReplaceAppOrPod,
   fetchCurrentDefinition,
   fetchDefinitionAtVersion,
   findDeploymentsAffecting,
-  rollBackDeployment,
 } from '../../../clients/marathon/apps.ts'
 import { withStartedAtLabelOf } from '../../../clients/marathon/blue-green-labels.ts'
 import {
   diffDefinitionFields,
+  differsOnlyInCount,
   getInstanceCount,
   toSubmittableDefinition,
 } from '../../../clients/marathon/definition.ts'
@@ -21,20 +22,30 @@ import type { ActionHandler, ClusterContext } from '../../../cluster/context/clu
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
+import { getAppOutageRisk } from '../../../plan/risks.ts'
+import { assessLowerings, describeOutage } from '../lowering/assess.ts'
+import { isOutageAccepted, lowerInSteps } from '../lowering/lower-in-steps.ts'
+import { assessRollback, performRollback } from '../lowering/roll-back.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
 import { formatPackageNameAndVersion, loadDesiredApp } from './load-definition.ts'
 import { addSdkPlanState } from './sdk-plans.ts'
 import { hasSdkPlans, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
 type PutApp = ActionOf<'put-app'>
+type AppState = Awaited<ReturnType<typeof readState>>
+
+/** What a step records in the place of a deployment's id before it lowers a count in steps. */
+const loweringMark = 'lowering'
 
 export const putAppHandler: ActionHandler<'put-app'> = {
-  async probe(action, ctx) {
+  async probe(action, ctx, stepContext) {
     const { kind, id, was, after: olderId } = action
     const state = await readState(action, ctx)
     const { current, changedFields, underWay: deploymentIds } = state
     if (changedFields.length === 0) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
     if (isHalfDone(current, changedFields)) return deploymentIds.length > 0 ? 'under-way' : 'absent'
+    // The steps have changed the version, and left the count somewhere on the way.
+    if (stepContext.nameOf?.(stepContext.part) === loweringMark && needsOnlyScaling(action, state)) return 'absent'
     const isUnedited =
       olderId === undefined
         ? getDefinitionVersion(current) === was || (await isOnlyRolledBack(action, state))
@@ -68,7 +79,7 @@ async function deployUntilSame(action: PutApp, ctx: ClusterContext, stepContext:
  */
 async function isOnlyRolledBack(
   { kind, id, was }: PutApp,
-  { marathon, settings, current }: Awaited<ReturnType<typeof readState>>,
+  { marathon, settings, current }: AppState,
 ): Promise<boolean> {
   if (!current || was === null) return false
   if (Date.parse(getDefinitionVersion(current) ?? '') < Date.parse(was)) return true
@@ -76,15 +87,32 @@ async function isOnlyRolledBack(
   return planned !== undefined && diffDefinitionFields(kind, planned, current, settings).length === 0
 }
 
+const needsOnlyScaling = ({ kind }: PutApp, { wanted, current, settings }: AppState): boolean =>
+  current !== undefined && differsOnlyInCount(kind, wanted, current, settings)
+
 /** True if an update dropped `executorResources`, as some do. A second update sets them. */
 const isHalfDone = (liveApp: AppDefinition | undefined, differingFields: readonly string[]): boolean =>
   differingFields.join() === 'executorResources' && !liveApp?.executorResources
 
 /** Deploys the definition if it differs, and returns the state afterwards. */
-async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): ReturnType<typeof readState> {
-  const { marathon, settings, wanted, current, changedFields } = await readState(action, ctx)
+async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): Promise<AppState> {
+  const { kind, id, within } = action
   let deploymentId = stepContext.nameOf?.(stepContext.part)
-  if (changedFields.length > 0) {
+  if (deploymentId === loweringMark) {
+    // The last step of an earlier attempt may still lock the app.
+    await waitForAppDeployments(ctx, action, stepContext)
+    deploymentId = undefined
+  }
+
+  const state = await readState(action, ctx)
+  const { marathon, settings, wanted, current, changedFields } = state
+  const scaling = { kind, id, newCount: getInstanceCount(kind, wanted) }
+  const [lowering] = await assessLowerings(ctx, needsOnlyScaling(action, state) ? [scaling] : [])
+
+  if (lowering) {
+    await stepContext.recordName?.(loweringMark)
+    await lowerInSteps(ctx, lowering, { within }, stepContext)
+  } else if (changedFields.length > 0) {
     const definitionToSend = await buildDefinitionToSend(action, marathon, wanted, current)
     deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definitionToSend, current, settings)
     // So that a resumed run can roll it back.
@@ -94,7 +122,7 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
   await waitForAppDeployments(ctx, action, stepContext).catch(async error => {
     // A rollback ends the scheduler that knows the reason.
     const explained = hasSdkPlans(wanted) ? await addSdkPlanState(ctx, action.id, error) : error
-    return rollBackStalledDeploymentAndThrow(action.rollBack && deploymentId, ctx, explained)
+    return rollBackStalledDeploymentAndThrow(action, action.rollBack && deploymentId, explained, ctx, stepContext)
   })
   return readState(action, ctx)
 }
@@ -122,9 +150,11 @@ const describeSource = ({ source }: PutApp): string =>
  * @throws Error that says what was done
  */
 export async function rollBackStalledDeploymentAndThrow(
+  { was, within }: Pick<PutApp, 'was' | 'within'>,
   ownDeploymentId: string | undefined,
-  ctx: ClusterContext,
   error: unknown,
+  ctx: ClusterContext,
+  stepContext: StepContext,
 ): Promise<never> {
   if (
     !(error instanceof DeploymentStalledError) ||
@@ -132,9 +162,21 @@ export async function rollBackStalledDeploymentAndThrow(
     !error.deployments.includes(ownDeploymentId)
   )
     throw error
-  const { marathon } = await findMarathonLeader(ctx)
-  await rollBackDeployment(marathon, ownDeploymentId)
-  throw new OperationError(`${error.progressMessage}. Marathon rolls it back, which can restart the app's tasks`)
+
+  const rollback = await assessRollback(ctx, ownDeploymentId, was ?? undefined)
+  const outage = rollback.lowerings.find(({ id, isOutage }) => isOutage && !isOutageAccepted(id, stepContext))
+  if (outage)
+    throw new OperationError(
+      `${error.progressMessage}. It is not rolled back: ${describeOutage(outage)} Make room, and \`dcosctl run resume\` waits for it. To end it anyway, use \`dcosctl apps cancel\` with \`--accept ${getAppOutageRisk(outage.id)}\``,
+    )
+
+  const [count] = rollback.counts
+  if (count) await stepContext.recordName?.(loweringMark)
+  await performRollback(ctx, rollback, within, stepContext)
+  const outcome = count
+    ? `${count.id} is back at ${formatCount(count.newCount, 'instance')}`
+    : "Marathon rolls it back, which can restart the app's tasks"
+  throw new OperationError(`${error.progressMessage}. ${outcome}`)
 }
 
 async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {

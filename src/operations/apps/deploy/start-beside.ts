@@ -39,7 +39,7 @@ export const startBesideHandler: ActionHandler<'start-beside'> = {
     }
     if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-      rollBackStalledDeploymentAndThrow(deploymentId, ctx, error),
+      rollBackStalledDeploymentAndThrow({ was: null, within: action.within }, deploymentId, error, ctx, stepContext),
     )
     const { current: startedApp } = await readState(action, ctx)
     if (!startedApp) throw new OperationError(`${id} is not there: its deployment was rolled back`)

@@ -6,7 +6,7 @@ import {
   cancelDeploymentWithoutRollback,
   createOrReplaceAppOrPod,
   fetchCurrentDefinition,
-  setAppInstanceCount,
+  setInstanceCount,
 } from '../../../clients/marathon/apps.ts'
 import {
   diffDefinitionFields,
@@ -98,7 +98,7 @@ async function scale(ctx: ClusterContext, appId: string, instances: number): Pro
   const live = await fetchCurrentDefinition(marathon, 'app', appId)
   if (live && getInstanceCount('app', live) !== instances) {
     await endOwnDeployments(marathon, appId)
-    await setAppInstanceCount(marathon, live, instances)
+    await setInstanceCount(marathon, 'app', live, instances)
   }
   return live !== undefined
 }

@@ -1,7 +1,32 @@
-// A guard of what the plan of a drain promises.
+// Guards of the instances and the data of apps.
 import type { Mutation } from '../mutation.ts'
 
+const guardsIn =
+  (file: string, test: string) =>
+  (name: string, rule: string, find: string, replace: string): Mutation => ({
+    name: `deployments/${name}`,
+    rule,
+    file: `src/${file}`,
+    find,
+    replace,
+    tests: [`test/unit/${test}.test.ts`],
+  })
+
+const steps = guardsIn('operations/apps/lowering/lower-in-steps.ts', 'operations/apps/lowering/lowering')
+const assess = guardsIn('operations/apps/lowering/assess.ts', 'operations/apps/lowering/lowering')
+const leftData = guardsIn('operations/apps/left-data.ts', 'operations/apps/left-data')
+
 export const deploymentMutations: readonly Mutation[] = [
+  steps('in-steps', 'A count goes down in steps while instances wait.', 'if (keptCount > 0)', 'if (false)'),
+  steps('stalled-step', 'No step follows one that has not healed.', 'else if (!mayGoDown &&', 'else if (false &&'),
+  steps('scaled-by-others', "Steps don't undo another's scaling.", '!== expectedCount', '< 0'),
+  assess('lowering-outage', 'An outage by a lower count needs its name.', 'if (isOutage)', 'if (false)'),
+  leftData(
+    'silent-agent',
+    'A folder is local unless its agent says otherwise.',
+    'disk.\n    return []',
+    'disk.\n    return folders',
+  ),
   {
     name: 'deployments/dead-agent',
     rule: "A drain's plan does not count on the tasks of a dead agent.",

@@ -135,15 +135,15 @@ function withTasks(app: Json): JsonObject {
 const hash = (value: string): number => [...value].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 1e9, 7)
 
 /** What the journal holds outlives the machine. */
-export class Machine {
+export class Machine<C extends Pick<BalancedCluster, 'ctx' | 'changed'> = BalancedCluster> {
   readonly disk: RunEvent[] = []
-  readonly cluster: BalancedCluster
+  readonly cluster: C
   /** How often it could have been killed. */
   points = 0
   /** Those right after something changed in Marathon. */
   effects: number[] = []
 
-  constructor(cluster: BalancedCluster) {
+  constructor(cluster: C) {
     this.cluster = cluster
   }
 

@@ -79,7 +79,7 @@ test('killed after any effect, the way back leads to the old version alone, with
 test('the way back cancels a deployment that was left alone', async () => {
   const { effects } = await uninterrupted()
   const { cluster } = await killedAt(effects[2] ?? 0)
-  cluster.marathon.deployments.push({ id: 'stuck', of: '/shop/web', left: 3 })
+  cluster.marathon.deployments.push({ id: 'stuck', of: '/shop/web', left: 6 })
 
   await new Machine(cluster).run(await planAppRollback(cluster.ctx, '/shop/web'))
 
