@@ -15,7 +15,7 @@ status=0
 output=""
 
 says() { status=$1; output="$2"; }
-# Every permanent service; what timers start is left out.
+# Every permanent service; what timers start is left out. The original prints a unit's description (dcos/dcos-checks, components).
 components() {
     local unit state down=""
     for unit in $(ls /etc/systemd/system/dcos.target.wants); do
@@ -23,9 +23,9 @@ components() {
         # It is switched off by a condition, which the original accepts.
         [ "$unit" != dcos-calico-bird.service ] || continue
         state=$(systemctl show -p ActiveState "$unit")
-        [ "$state" = ActiveState=active ] || down="$down$unit: $state; "
+        [ "$state" = ActiveState=active ] || down="${down:+$down$'\n'}component $unit has health status 1"
     done
-    [ -z "$down" ] || says 1 "$down"
+    [ -z "$down" ] || says 2 "$down"
 }
 metric_is_one() { # url metric
     local value
@@ -101,9 +101,9 @@ results=""
 for name in $checks; do
     run_check "$name"
     [ "$status" -gt "$worst" ] && worst=$status
-    results+="$name"$'\t'"$status"$'\t'"$output"$'\n'
+    results+="$name"$'\t'"$status"$'\t'"${output//$'\n'/$'\t'}"$'\n'
 done
 # One jq for all of them: each takes longer to start than a check takes.
 printf '%s' "$results" | jq -Rn --argjson status "$worst" \
-    '[inputs | split("\t") | {(.[0]): {output: .[2], status: (.[1] | tonumber)}}] | {$status, checks: (add // {})}'
+    '[inputs | split("\t") | {(.[0]): {output: (.[2:] | join("\n")), status: (.[1] | tonumber)}}] | {$status, checks: (add // {})}'
 exit "$worst"
