@@ -10,10 +10,30 @@ import { mapSuggestions, type RunEvent } from './events.ts'
 /** Gives one event today's fields, before it is validated. */
 export function migrateEvent(event: unknown): unknown {
   if (!isObject(event) || (event.event !== 'step-finished' && event.event !== 'brought-back'))
-    return mapSuggestions(event, each => (typeof each === 'string' ? parseSuggestionText(each) : each))
+    return mapSuggestions(nameFailedComponents(event), each =>
+      typeof each === 'string' ? parseSuggestionText(each) : each,
+    )
   // Up to 0.9.0, only the evidence said which data a swap had started.
   const [, outcome] = / runs on .*, with the (new|old) data$/.exec(String(event.evidence)) ?? []
   return outcome ? { outcome, ...event } : event
+}
+
+const failedVerdictSchema = z.looseObject({
+  verdict: z.looseObject({ saw: z.string(), differences: z.array(z.string()) }),
+})
+
+/** Up to 0.10.0, DC/OS' check of components was one failure, and only the verdict's text named the components. */
+function nameFailedComponents(event: unknown): unknown {
+  const stored = failedVerdictSchema.safeParse(event).data
+  if (!stored) return event
+
+  const { saw, differences } = stored.verdict
+  const named = [...saw.matchAll(/\bcomponent (.+?) has health status \d/g)].map(([, name]) => name)
+  const components = named.length > 0 ? [...new Set(named)] : ['no list of components']
+  const split = differences.flatMap(name =>
+    /^DC\/OS' checks of \S+: components_\w+$/.test(name) ? components.map(each => `${name} (${each})`) : name,
+  )
+  return { ...stored, verdict: { ...stored.verdict, differences: split } }
 }
 
 interface EventRecord {

@@ -24,6 +24,8 @@ interface FailedDcosCheck {
   /** That of the check, or its kind if the runner has failed as a whole. */
   readonly name: string
   readonly message: string
+  /** What has failed, if the check is about many things. */
+  readonly parts?: readonly string[]
   readonly isUnknown?: true
 }
 
@@ -51,12 +53,22 @@ function parseFailures(kind: FailedDcosCheck['kind'], reportText: string): reado
     return failedChecks.map(([name, { status, output }]) => ({
       kind,
       name,
-      message: `check ${name} says ${status}: ${output.trim().replace(/;$/, '')}`,
+      message: `check ${name} says ${status}: ${output.trim().replace(/;$/, '').replaceAll('\n', ', ')}`,
+      ...(isComponentsCheck(name) && { parts: listFailedComponents(output) }),
     }))
   if (runnerReport.status !== 0) return noResult(`the ${kind} checks ended with status ${runnerReport.status}`)
   // Every runner has built-in node checks: if none ran, something is wrong.
   if (kind === 'node-poststart' && Object.keys(checks).length === 0) return noResult('no node-poststart check was run')
   return []
+}
+
+/** The checks `components_master` and `components_agent` fail while any service is down. */
+export const isComponentsCheck = (checkName: string): boolean => checkName.startsWith('components_')
+
+/** The check prints a line for each (dcos/dcos-checks, diagnostics_response.go), or an error if it can't ask. */
+function listFailedComponents(output: string): readonly string[] {
+  const names = [...output.matchAll(/^component (.+) has health status \d+$/gm)].flatMap(([, name]) => name ?? [])
+  return names.length > 0 ? names : ['no list of components']
 }
 
 /** Returns the result of the named check, or undefined if there is no such check or it timed out. */

@@ -4,7 +4,12 @@ import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
+import {
+  hasDcosCheckRunner,
+  isComponentsCheck,
+  parseFailedDcosChecks,
+  runDcosChecksScript,
+} from '../dcos/check-runner.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
 import { explainByDeadIamMembers, findMastersAwaitingIam } from '../discovery/iam-members.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../discovery/node.ts'
@@ -46,9 +51,8 @@ export const runDcosChecks = (ctx: ClusterContext, node: NodeName, maxAgeMs = 0)
     return { problems: mayLackRunner ? [] : [missingRunner], hasRunner: false }
   })
 
-/** The checks `components_master` and `components_agent` fail while a service is down. */
 export const suggestForFailedChecks = (node: NodeName, failed: readonly NamedProblem[] = []): Suggestion =>
-  failed.some(({ name }) => name.startsWith('components_'))
+  failed.some(({ name }) => isComponentsCheck(name))
     ? suggest`look for the reason, and start what is stopped:  ${buildSudoExecCommand([node], shell`'${showWarnings}; systemctl start --no-block dcos.target'`)}`
     : suggest`look for the reason:  ${buildSudoExecCommand([node], showWarnings)}`
 

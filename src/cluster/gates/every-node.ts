@@ -12,6 +12,8 @@ import { provesServiceDown } from '../discovery/outage.ts'
 
 export interface NamedProblem extends Problem {
   readonly name: string
+  /** Each is a failure of its own, so an override of one does not cover the next. */
+  readonly parts?: readonly string[]
 }
 
 /** A short description of the problem, or a list of them. A healthy node has none. */
@@ -25,8 +27,10 @@ interface VerdictTexts {
   readonly topic?: string
 }
 
-export const nameDifference = (topic: string, node: NodeName, { name }: NamedProblem): string =>
-  `${topic} of ${node}: ${name}`
+export function nameDifferences(topic: string, node: NodeName, { name, parts }: NamedProblem): readonly string[] {
+  const whole = `${topic} of ${node}: ${name}`
+  return parts ? parts.map(part => `${whole} (${part})`) : [whole]
+}
 
 /** Runs a check on all nodes in parallel, and returns one verdict. A node that can't be asked makes it unknown. */
 export async function checkEveryNode(
@@ -59,7 +63,7 @@ export async function checkEveryNode(
   const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node, firstFailure.problems)
   const unknown = failures.every(({ problems }) => problems.every(({ isUnknown }) => isUnknown))
   const differences = failures.flatMap(({ node, problems }) =>
-    problems.map(each => (topic ? nameDifference(topic, node, each) : `${node} ${each.name}`)),
+    problems.flatMap(each => (topic ? nameDifferences(topic, node, each) : `${node} ${each.name}`)),
   )
   return {
     well: false,

@@ -14,7 +14,7 @@ import { dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 import { dcosChecksTopic, runDcosChecks, suggestForFailedChecks } from './dcos-checks.ts'
-import { checkEveryNode, formatNOfNNodes, nameDifference } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes, nameDifferences } from './every-node.ts'
 
 export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
   const expectedText = `DC/OS ${version}, services running, DC/OS' own checks passing`
@@ -43,7 +43,7 @@ export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, v
     saw: failedChecks.map(({ message }) => message).join('; '),
     wanted: expectedText,
     remedy: suggestForFailedChecks(node, failedChecks),
-    differences: failedChecks.map(check => nameDifference(dcosChecksTopic, node, check)),
+    differences: failedChecks.flatMap(check => nameDifferences(dcosChecksTopic, node, check)),
   }
 }
 

@@ -26,7 +26,7 @@ test('its host is inspected again once the first checks are ten minutes old', as
 test('for a stopped service, the advice starts it', async () => {
   const fake = fakeContext()
   fake.node('a1').checks['node-poststart'] =
-    '{"status":1,"checks":{"components_agent":{"status":1,"output":"dcos-net.service: ActiveState=inactive; "}}}'
+    '{"status":1,"checks":{"components_agent":{"status":1,"output":"component DC/OS Net has health status 1"}}}'
 
   expect(String((await ask(fake)).remedy)).toContain(
     "dcosctl node exec a1 --sudo -- 'journalctl -n 30 -b -p warning; systemctl start --no-block dcos.target'",

@@ -11,6 +11,14 @@ export const rolloutMutations: readonly Mutation[] = [
     tests: ['test/simulation/guarantees/guarantees.test.ts'],
   },
   {
+    name: 'rollout/override-one-component',
+    rule: "An override of DC/OS' check of components covers only those that had failed.",
+    file: 'src/cluster/dcos/check-runner.ts',
+    find: 'isComponentsCheck(name) && {',
+    replace: 'false && {',
+    tests: ['test/unit/runs/rollout/overridden-components.test.ts'],
+  },
+  {
     name: 'rollout/fresh-answers',
     rule: 'No answer is old when a step starts.',
     file: 'src/engine/sequence.ts',
