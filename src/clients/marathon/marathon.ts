@@ -83,6 +83,8 @@ const appSchema = z.object({
 export interface MarathonAppStatus extends Omit<z.output<typeof appSchema>, 'container'> {
   readonly images: readonly string[]
   readonly isPod?: true
+  /** Of a pod. */
+  readonly containerCount?: number
 }
 
 /**
@@ -96,11 +98,12 @@ export async function fetchAppStatuses(marathon: HttpService): Promise<readonly 
   ])
   return [
     ...appsReply.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
-    ...podStatuses.map(({ id: podId, desiredCount, runningCount, unhealthy: unhealthyInstances, containerImages }) => ({
+    ...podStatuses.map(({ id: podId, desiredCount, runningCount, unhealthy, containerCount, containerImages }) => ({
       id: podId,
       instances: desiredCount,
       tasksRunning: runningCount,
-      tasksUnhealthy: unhealthyInstances,
+      tasksUnhealthy: unhealthy,
+      containerCount,
       images: containerImages,
       isPod: true as const,
     })),

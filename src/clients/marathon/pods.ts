@@ -25,6 +25,7 @@ export interface MarathonPodStatus {
   readonly runningCount: number
   /** The number of running instances that are unhealthy. */
   readonly unhealthy: number
+  readonly containerCount: number
   readonly containerImages: readonly string[]
   readonly definition: object
 }
@@ -46,6 +47,7 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
       desiredCount: spec.scaling?.instances ?? 1,
       runningCount: countOf('STABLE') + unhealthyCount,
       unhealthy: unhealthyCount,
+      containerCount: spec.containers.length,
       containerImages: spec.containers.flatMap(({ image }) => image?.id ?? []),
       definition: spec,
     }

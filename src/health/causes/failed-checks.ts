@@ -2,6 +2,7 @@
 import { type DiagnosedCause, unitFailingCauseId } from '../status/cluster-status.ts'
 import { deploymentStuckRule } from './apps.ts'
 import type { CauseFoundByRule, FailedCheck } from './cause.ts'
+import { ghostTasksRule } from './frameworks.ts'
 import { memberCauseRules } from './members.ts'
 import { zookeeperMembersDisagreeRule } from './services.ts'
 import { unitUncheckedRule } from './units.ts'
@@ -13,7 +14,7 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'one-mesos-leader': ['mesos'],
   'registrar-recovered': ['mesos'],
   'agents-registered': ['agent', 'agents'],
-  'marathon-connected': ['marathon', 'frameworks', 'apps', 'agents'],
+  'marathon-connected': ['marathon', 'frameworks', 'apps', 'agents', ghostTasksRule.id],
   'no-deployments': ['apps', deploymentStuckRule.id],
   'one-version': ['login'],
   'etcd-runs': [unitFailingCauseId, unitUncheckedRule.id],

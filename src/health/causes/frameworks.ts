@@ -1,12 +1,13 @@
 // Diagnosis rules that compare what schedulers believe with what Mesos has.
 
-import { formatCount, formatShortList } from '../../base/text/format.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import { describeDisconnectedMarathon } from '../../cluster/discovery/frameworks.ts'
+import { describeGhostTasks, suggestForGhostTasks } from '../../cluster/discovery/ghost-tasks.ts'
 import { sanitizeServiceName } from '../../plan/values.ts'
-import { type AppsSummary, getQueryValueIfAnswered } from '../status/cluster-status.ts'
+import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
 
@@ -58,30 +59,18 @@ const frameworkDisconnected: DiagnosisRule = {
   },
 }
 
-/** Returns the number of tasks that Marathon calls running although Mesos does not have them. */
-export const countGhostTasks = (apps: AppsSummary | undefined, frameworks: RegisteredFrameworks | undefined): number =>
-  frameworks?.marathon && apps?.deploying.deployments === 0
-    ? Math.max(0, (apps.runningTasks ?? 0) - frameworks.marathon.runningTasks)
-    : 0
-
-const ghostTasks: DiagnosisRule = {
+export const ghostTasksRule: DiagnosisRule = {
   id: 'tasks-missing',
   find(evidence) {
-    const { apps, frameworks: registeredFrameworks } = evidence
-    const tasksNotInMesosCount = countGhostTasks(getQueryValueIfAnswered(apps), registeredFrameworks)
-    // After a change of leader, Mesos does not know the tasks of agents that have not returned yet.
-    if (!registeredFrameworks || tasksNotInMesosCount === 0 || findSymptoms(evidence).size > 0) return []
-    const marathonLeaderNode = registeredFrameworks.marathonLeader
+    const { ghosts } = getQueryValueIfAnswered(evidence.apps) ?? {}
+    // Beside a broken service, Marathon lacks updates because of it.
+    if (!ghosts || !evidence.frameworks || findSymptoms(evidence).size > 0) return []
+
+    const { marathonLeader } = evidence.frameworks
     return [
-      {
-        nodes: [marathonLeaderNode],
-        says: `Marathon counts ${formatCount(tasksNotInMesosCount, 'running task')} that Mesos does not have, and so replaces none of them.`,
-        next: [
-          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${marathonLeaderNode} --reason '…'`,
-        ],
-      },
+      { nodes: [marathonLeader], says: `${describeGhostTasks(ghosts)}.`, next: [suggestForGhostTasks(marathonLeader)] },
     ]
   },
 }
 
-export const frameworkCauseRules: readonly DiagnosisRule[] = [frameworkDisconnected, ghostTasks]
+export const frameworkCauseRules: readonly DiagnosisRule[] = [frameworkDisconnected, ghostTasksRule]

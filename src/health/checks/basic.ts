@@ -1,7 +1,16 @@
 // The basic health checks, which `dcosctl check` runs by default and every upgrade waits for.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
+import { findRegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import {
+  countRunningTasks,
+  describeGhostTasks,
+  findGhostTasks,
+  suggestForGhostTasks,
+} from '../../cluster/discovery/ghost-tasks.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
@@ -25,6 +34,27 @@ const defineBasicCheck = ({ gate: buildGate, ...checkFields }: GateBackedCheck):
 })
 
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
+
+async function checkMarathon({ ctx, masters, runGate }: HealthCheckDataSource): Promise<HealthFinding> {
+  const onAllMasters = await runGate({ ask: 'marathon-connected', masters })
+  const onLeader = onAllMasters.well ? onAllMasters : await runGate({ ask: 'marathon-connected', masters: [] })
+  if (!onLeader.well) return onLeader
+
+  const [apps, frameworks] = await Promise.all([
+    findMarathonLeader(ctx).then(({ marathon }) => fetchAppStatuses(marathon)),
+    findRegisteredFrameworks(ctx),
+  ])
+  const ghosts = await findGhostTasks(ctx, frameworks, countRunningTasks(apps))
+  if (ghosts.length > 0)
+    return {
+      well: false,
+      saw: describeGhostTasks(ghosts),
+      wanted: 'a task in Mesos for each instance that Marathon calls running',
+      remedy: suggestForGhostTasks(frameworks.marathonLeader),
+    }
+
+  return onAllMasters.well ? onAllMasters : { ...onAllMasters, severity: 'warning' }
+}
 
 async function checkOneVersion({ ctx, masters: masterNames }: HealthCheckDataSource): Promise<HealthFinding> {
   const { agents: sampledAgents, drained, sampleNote, areAgentsUnlisted } = await sampleAgents(ctx)
@@ -91,16 +121,9 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'apps',
     severity: 'error',
     isBasic: true,
-    why: 'A Marathon that has lost Mesos still answers, and calls its apps healthy, but replaces no task. A standby that is down is only a warning.',
+    why: 'A Marathon that has lost Mesos still answers, and calls its apps healthy, but replaces no task. Nor does one that has missed the end of a task. A standby that is down is only a warning.',
     source: 'https://mesosphere.github.io/marathon/docs/high-availability.html',
-    async ask({ masters, runGate }) {
-      const checkOnMasters = (masterNames: typeof masters) =>
-        runGate({ ask: 'marathon-connected', masters: masterNames })
-      const allMastersVerdict = await checkOnMasters(masters)
-      if (allMastersVerdict.well) return allMastersVerdict
-      const leaderOnlyVerdict = await checkOnMasters([])
-      return leaderOnlyVerdict.well ? { ...allMastersVerdict, severity: 'warning' } : leaderOnlyVerdict
-    },
+    ask: checkMarathon,
   },
   defineBasicCheck({
     id: 'no-deployments',

@@ -3,6 +3,7 @@
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { MasterHealth } from '../../clients/mesos/master.ts'
+import type { GhostTasks } from '../../cluster/discovery/ghost-tasks.ts'
 import type { AppWithoutOffers } from '../../cluster/discovery/missing-offers.ts'
 import type { RefusedAgent } from '../../cluster/discovery/refused-agents.ts'
 import type { UnreachableAgent } from '../../cluster/discovery/unreachable-agents.ts'
@@ -85,6 +86,8 @@ export interface AppsSummary {
   readonly deploying: { readonly deployments: number; readonly apps: readonly string[] }
   /** The number of tasks that Marathon believes to be running. */
   readonly runningTasks?: number
+  /** Those of them that Mesos does not have, if there are any. */
+  readonly ghosts?: readonly GhostTasks[]
   /** The apps outside deployments that lack instances because of Mesos' allocator. */
   readonly withoutOffers?: readonly AppWithoutOffers[]
   readonly stuck?: readonly StuckDeployment[]

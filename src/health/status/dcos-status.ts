@@ -74,13 +74,15 @@ export async function getClusterStatus(
   })
   const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = collectedFacts
   const { services } = collectedFacts
+  const ghosts = frameworksSummary?.ghosts ?? []
   const queryResults = {
     cluster: identity,
     masters: await pendingMasterRows,
     lostLogs,
     agents: await agentsPromise,
-    apps: mapQueryResult(frameworksSummary?.apps ?? (await appsPromise), apps => ({
+    apps: mapQueryResult(await appsPromise, apps => ({
       ...apps,
+      ...(ghosts.length > 0 && { ghosts }),
       ...(services && { services }),
     })),
     backup,

@@ -88,10 +88,12 @@ const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
 export function formatAppsSummary({
   all: appCount,
   pods,
-  unhealthy,
+  unhealthy: unhealthyForMarathon,
+  ghosts = [],
   deploying,
   services,
 }: AppsSummary): StatusParagraphs {
+  const unhealthy = [...new Set([...unhealthyForMarathon, ...ghosts.map(({ appId }) => appId)])].toSorted()
   const both = pods > 0 ? `${appCount} and ${formatCount(pods, 'pod')}` : appCount
   const appsText = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
   const { deployments: deploymentCount, apps: deployingAppIds } = deploying

@@ -1,6 +1,5 @@
 // Queries the cluster-wide sections of `dcosctl status`, each independently.
 
-import { setTimeout as pause } from 'node:timers/promises'
 import { fetchAppStatuses, fetchDeployments, listAffectedIds } from '../../clients/marathon/marathon.ts'
 import {
   type ClusterContext,
@@ -9,6 +8,7 @@ import {
 } from '../../cluster/context/cluster-context.ts'
 import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
 import { findRegisteredFrameworks, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import { countRunningTasks, findGhostTasks, type GhostTasks } from '../../cluster/discovery/ghost-tasks.ts'
 import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
 import { discoverAgents, fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { findAppsWithoutOffers } from '../../cluster/discovery/missing-offers.ts'
@@ -18,7 +18,6 @@ import { findLockHolder } from '../../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import { type AgentStatus, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
-import { countGhostTasks } from '../causes/frameworks.ts'
 import { type AgentsSummary, type AppsSummary, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { findStuckDeployments } from './stuck-deployments.ts'
 
@@ -79,7 +78,7 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     all: appStatuses.length - podCount,
     pods: podCount,
     unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),
-    runningTasks: appStatuses.reduce((runningTaskTotal, { tasksRunning }) => runningTaskTotal + tasksRunning, 0),
+    runningTasks: countRunningTasks(appStatuses),
     stuck: await findStuckDeployments(ctx, runningDeployments),
     deploying: {
       deployments: runningDeployments.length,
@@ -88,19 +87,14 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
   }
 }
 
-/** A task may have ended between Marathon's answer and that of Mesos. Marathon hears of it within this time. */
-const taskUpdateMs = 2000
-
-/** Asks a second time if Marathon counts more tasks than Mesos, and returns Marathon's count of that time too. */
+/** Also compares Marathon's tasks with those of Mesos, which is no reason to hold up the summary of the apps. */
 export async function getFrameworksSummary(
   ctx: ClusterContext,
   pendingAppsResult: Promise<QueryResult<AppsSummary>>,
-): Promise<{ readonly frameworks: RegisteredFrameworks; readonly apps?: QueryResult<AppsSummary> }> {
+): Promise<{ readonly frameworks: RegisteredFrameworks; readonly ghosts: readonly GhostTasks[] }> {
   const frameworks = await findRegisteredFrameworks(ctx)
-  if (countGhostTasks(getQueryValueIfAnswered(await pendingAppsResult), frameworks) === 0) return { frameworks }
-  await pause(taskUpdateMs)
-  const [refetchedFrameworks, newAppsSummary] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
-  return { frameworks: refetchedFrameworks, apps: { value: newAppsSummary } }
+  const { runningTasks = 0 } = getQueryValueIfAnswered(await pendingAppsResult) ?? {}
+  return { frameworks, ghosts: await findGhostTasks(ctx, frameworks, runningTasks) }
 }
 
 /** Loads the code that describes runs only if there is one. */

@@ -286,8 +286,8 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'node logs m1',
   ],
   'tasks-missing': [
-    { ...frameworks({ runningTasks: 1 }), ...apps({ runningTasks: 3 }) },
-    'Marathon counts 2 running tasks that Mesos does not have',
+    { ...frameworks({}), ...apps({ ghosts: [{ appId: '/pay', count: 2 }] }) },
+    'Marathon counts 2 running instances that Mesos does not have, and so starts no replacement for /pay.',
     'node restart m1',
   ],
   'volumes-unknown': [
@@ -637,11 +637,10 @@ test('a disconnected framework is a cause only while it has tasks', () => {
   expect(ids(frameworks({}, { name: 'kafka', canLaunchTasks: false, runningTasks: 0 }))).toEqual([])
 })
 
-test('tasks are not missed while agents are away, or apps are deployed', () => {
-  const fewer = frameworks({ runningTasks: 1 })
+test('tasks are not missed while agents are away', () => {
+  const withGhosts = { ...frameworks({}), ...apps({ ghosts: [{ appId: '/pay', count: 2 }] }) }
 
-  expect(ids({ ...fewer, ...apps({ runningTasks: 3 }), ...agents({ inactive: ['a1'] }) })).toEqual(['unexplained'])
-  expect(ids({ ...fewer, ...apps({ runningTasks: 3, deploying: { deployments: 1, apps: [] } }) })).toEqual([])
+  expect(ids({ ...withGhosts, ...agents({ inactive: ['a1'] }) })).toEqual(['unexplained'])
 })
 
 const pausedAtGate = (mayHaveStopped: readonly string[] | 'all') => ({
