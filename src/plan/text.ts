@@ -12,7 +12,7 @@ import type { PlanNote } from './notes.ts'
 import { collapseNameRanges } from './ranges.ts'
 import { formatPlanSummary } from './summary.ts'
 import { flattenPart, type Gate, type Lane, type LanePart, type RollingPart, type Stage } from './types.ts'
-import { describeWidth } from './width.ts'
+import { describeWidth, explainNarrowAuto } from './width.ts'
 
 /** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
@@ -99,7 +99,7 @@ function describeRolling(part: RollingPart): string {
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soakText}, then `
       : ''
   const mayFailText = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
-  return `${part.lanes.length} nodes: ${canaryText}${describeWidth(part)}${leadersLastText}${mayFailText}:`
+  return `${part.lanes.length} nodes: ${canaryText}${describeWidth(part)}${explainNarrowAuto(part)}${leadersLastText}${mayFailText}:`
 }
 
 function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose: boolean): readonly string[] {

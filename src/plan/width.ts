@@ -4,12 +4,15 @@ import type { RollingPart } from './types.ts'
 
 export type WidthRule = Pick<RollingPart, 'atMost' | 'widensEvery'>
 
+/** With `atMost: auto`, one in this many agents may be down. */
+const agentsPerLane = 10
+
 /**
  * What `atMost: auto` means. It widens so slowly that a fault which shows within 20 minutes harms few more agents than
  * it would one at a time.
  */
 export const getAutoWidthRule = (agentCount: number): WidthRule => ({
-  atMost: Math.max(1, Math.min(50, Math.floor(agentCount / 10))),
+  atMost: Math.max(1, Math.min(50, Math.floor(agentCount / agentsPerLane))),
   widensEvery: 4,
 })
 
@@ -34,3 +37,7 @@ export const countBottleneckTurns = ({ bottleneck, lanes }: RollingPart, nodeCou
 
 export const describeWidth = ({ atMost, widensEvery }: WidthRule): string =>
   `${widensEvery && atMost > 1 ? 'from 1 up to ' : ''}${atMost} at a time`
+
+/** Returns why `atMost: auto` has no effect on this rollout, or an empty text. */
+export const explainNarrowAuto = ({ atMost, widensEvery }: WidthRule): string =>
+  widensEvery && atMost === 1 ? ` ("atMost: auto" widens only with ${2 * agentsPerLane} agents or more)` : ''

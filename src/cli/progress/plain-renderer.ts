@@ -1,5 +1,5 @@
 // Prints what a person follows, for logs and simple terminals: a line for each stage and node, and each warning.
-// `>` begins, `+` done, `.` takes long, `!` needs attention.
+// `>` begins, `+` done, `.` waits or takes long, `!` needs attention.
 
 import { formatDuration } from '../../base/text/durations.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
@@ -55,6 +55,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
   const unfinishedStages = new Set(stages.filter(stage => !isStageOver(stage)))
   const findRolling = (partId: PartId) => listRollingParts(state.plan).find(({ id }) => id === partId)
   const startByNode = new Map<NodeName, number>()
+  const printedWaits = new Set<string>()
   let stageStartMs = startedMs
   let failedCount = 0
 
@@ -67,6 +68,14 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
         ? `+ ${stage.title} (${stageDurationText})`
         : `! ${stage.title}: a step has failed, and the run goes on (${stageDurationText})`
     })
+  }
+
+  /** While a node is at work, a wait means that the rollout is narrower than its plan allows. Other waits get notices. */
+  function explainNarrowRollout(rollingId: PartId, reason: string): readonly string[] {
+    const lanes = state.rollings.get(rollingId)?.lanes
+    if (printedWaits.has(reason) || !lanes?.values().some(lane => lane.is === 'under-way')) return []
+    printedWaits.add(reason)
+    return [`. ${reason}`]
   }
 
   return event => {
@@ -104,6 +113,8 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
         return eventNodeName === undefined ? describeEndedStages(eventMs) : []
       case 'brought-back':
         return describeEndedStages(eventMs)
+      case 'waiting':
+        return explainNarrowRollout(event.part, event.text)
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { describePlanEstimate, listRollouts } from '../../../src/plan/estimate.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 import { countTurns, getAutoWidthRule, getWidth } from '../../../src/plan/width.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { describeSettingsDrift } from '../../../src/runs/settings-drift.ts'
@@ -38,6 +39,16 @@ test('auto widens the agents of a plan, and never its masters', async () => {
     [3, 4],
   ])
   expect(describeSettingsDrift(saved, fake.ctx.file)).toEqual([])
+})
+
+test.each([
+  ['auto', 19, 'then 1 at a time ("atMost: auto" widens only with 20 agents or more):'],
+  ['auto', 20, 'then from 1 up to 2 at a time:'],
+  [1, 19, 'then 1 at a time:'],
+])('with %s and %i agents, the plan says: %s', async (atMost, agentCount, text) => {
+  const { plan } = cluster({ agents: { atMost } }, agentCount)
+
+  expect(formatPlan(await plan(), { isVerbose: false }).replaceAll(/\s+/g, ' ')).toContain(text)
 })
 
 test('an agent that is down counts against the width of the moment', async () => {

@@ -150,3 +150,14 @@ test('a node whose gate pauses the run before its first step is not called faile
 
   expect(render(run.told)).toContain('! a1 was not touched: "The cluster is still healthy" did not pass')
 })
+
+test('says once why an agent waits for another, although the plan allows two at a time', () => {
+  const run = recorder(planOf(4))
+  const text = 'a3 waits, since /shop/web also runs on a2'
+  run.start()
+  upgradeAgents(run, 'a2')
+  run.emit({ event: 'waiting', part: 'agents', text })
+  run.emit({ event: 'waiting', part: 'agents', text })
+
+  expect(render(run.told).match(/\. a3 waits.*/g)).toEqual([`. ${text}`])
+})
