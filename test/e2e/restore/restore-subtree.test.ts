@@ -73,7 +73,7 @@ describe(name, unless(why), () => {
     const plan = await operator.dcosctl(restoreOf(files, '--plan'))
     expect(plan).toMatchObject({ exit: 0, stderr: '' })
     expect(plan.stdout).toContain(`/written in the backup: ${before.length} znodes, the state at 0x`)
-    expect(plan.stdout).toContain(`Will create ${before.length}: /written, /written/n0`)
+    expect(plan.stdout).toContain(`Will create ${before.length} znodes: /written, /written/n0`)
     expect(Math.max(...plan.stdout.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(80)
     await expect(held('/written')).resolves.toEqual([])
 

@@ -152,7 +152,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     expect(overwrite).toContain('will have 35 bytes, and its hard quota allows 30.')
     expect(await plan('merge')).toContain('will have 31 bytes')
     const mirror = await plan('mirror')
-    expect(mirror).toContain('Will DELETE 3')
+    expect(mirror).toContain('Will DELETE 3 znodes')
     expect(mirror).not.toContain('quota')
   })
 
@@ -174,7 +174,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     await expectRun(`${mirror} --plan --expect-plan ${saved}`, 10, 'some are newer than those in the plan', env)
 
     await write(app, toDelete('/held/app/later'))
-    await expectRun(run, 0, 'Will DELETE 1', env)
+    await expectRun(run, 0, 'Will DELETE 1 znode', env)
     expect((await held(app, '/held/app')).size).toBe(1)
   })
 

@@ -61,7 +61,7 @@ function describeChanges({
   const buildChangeListNote = (actionLabel: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
     changes.length > 0 &&
     toNote(
-      `${actionLabel} ${changes.length}: ${formatShortList(nameZnodesByOwner(toPaths(changes.map(getDiffEntryPath))))}`,
+      `${actionLabel} ${formatCount(changes.length, 'znode')}: ${formatShortList(nameZnodesByOwner(toPaths(changes.map(getDiffEntryPath))))}`,
     )
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const existingZnodeAclEdits = acls.filter(({ path }) => !createdPaths.has(path))

@@ -140,7 +140,7 @@ export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): Vol
       kept.length > 0 &&
         listNote(
           'change',
-          `${describeUnknown(kept)}. Deactivating ${listNodes(kept)} keeps them`,
+          `Deactivating ${listNodes(kept)} keeps ${formatCount(kept.length, 'persistent volume')} that the restored data does not know`,
           kept.map(formatVolume),
         ),
       away.length > 0 && changeNote(awayText),

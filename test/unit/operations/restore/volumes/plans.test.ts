@@ -69,6 +69,9 @@ describe('on a real server', unless(ensembleUnavailable), () => {
 
     const plan = await planRestore(open(), backup, { ...flags, 'keep-volumes': true })
     expect(idsOf(plan)).toContain(`swap/deactivate-${holder.name} swap/volumes swap/while-stopped`)
+    expect(plan.notes.map(({ text }) => text)).toContainEqual(
+      expect.stringMatching(/^Deactivating \S+ keeps \d+ persistent volumes? that the restored data does not know$/),
+    )
     const run = runOf(withoutSample(plan), '2026-11-21T030000Z-0001')
     expect(await run.start(open())).toMatchObject({ run: 'finished' })
     expect(holder.deactivated).toBe(true)
