@@ -2,6 +2,7 @@
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
 import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from './titles.ts'
+import { describeEarlyClose } from './warnings.ts'
 
 export interface RunEventDescription {
   /** The node or stage that the event belongs to, or `run`. */
@@ -40,7 +41,7 @@ export function describeRunEvent(
     case 'step-failed':
       return at(event.part, stepTitle => `! ${stepTitle} failed: ${event.error}`)
     case 'brought-back':
-      return at(event.part, partTitle => `+ started again, ${partTitle}: ${event.evidence}`)
+      return at(event.part, partTitle => `+ ${partTitle}: ${describeEarlyClose(event)}`)
     case 'gate-unwell': {
       const { saw, wanted } = event.verdict
       return at(event.part, gateTitle => `? ${gateTitle}: ${stripNode(event.part, saw)} (expected: ${wanted})`)

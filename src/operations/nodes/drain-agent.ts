@@ -6,7 +6,8 @@ import { deactivateMesosAgent, drainMesosAgent, reactivateMesosAgent } from '../
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchAgentStatus } from '../../cluster/discovery/mesos-leader.ts'
-import type { EngineActionHandler } from '../../engine/ports.ts'
+import type { EngineActionHandler, StepResult } from '../../engine/ports.ts'
+import { agentReopenedOutcome } from '../../plan/actions/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { AgentStatus } from '../../plan/facts/agent-status.ts'
 
@@ -28,7 +29,7 @@ export const activateAgentHandler = createStateChangeHandler(
 )
 
 /** Ends the block in which instances are moved. A drain can't be taken back. */
-export const reopenAgentHandler: EngineActionHandler<ActionOf<'reopen-agent'>, ClusterContext> = {
+export const reopenAgentHandler: EngineActionHandler<ActionOf<'reopen-agent'>, ClusterContext, StepResult> = {
   probe: async ({ node }, _ctx, step) =>
     step.finished?.().some(action => action.do === 'drain-agent' && 'node' in action && action.node === node)
       ? 'in-place'
@@ -36,9 +37,11 @@ export const reopenAgentHandler: EngineActionHandler<ActionOf<'reopen-agent'>, C
 
   async perform({ node, id }, ctx, step) {
     const { agentStatus = 'not registered' } = await fetchAgentStatus(ctx, { node, id })
-    return agentStatus === 'deactivated'
-      ? activateAgentHandler.perform({ do: 'activate-agent', node, id }, ctx, step)
-      : `${node} is ${agentStatus}`
+    const evidence =
+      agentStatus === 'deactivated'
+        ? await activateAgentHandler.perform({ do: 'activate-agent', node, id }, ctx, step)
+        : `${node} is ${agentStatus}`
+    return { evidence, outcome: agentReopenedOutcome }
   },
 }
 

@@ -141,3 +141,6 @@ export const nodeActionSchemas = [
       .min(1),
   }).withTraits({ describe: action => action.nodes.map(describeItems) }),
 ] as const
+
+/** The outcome of `reopen-agent`. Every other block ends by starting a service again. */
+export const agentReopenedOutcome = 'reopened'

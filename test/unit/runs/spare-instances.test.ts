@@ -386,7 +386,7 @@ describe('a move', () => {
 
     await expect(move()).rejects.toThrow('the replacement in /raft finds no place (InsufficientMemory), after 1 min')
     expect(batches).toEqual([1])
-    expect(await reopen()).toBe('a1 is active')
+    expect((await reopen()).evidence).toBe('a1 is active')
   })
 
   test('goes on without a replacement if the outage was accepted, and a drain is not taken back', async () => {
@@ -394,7 +394,7 @@ describe('a move', () => {
 
     await expect(move()).resolves.toContain('moved 1 of /raft')
     fake.agent('a1').drain = 'DRAINED'
-    expect(await reopen()).toBe('a1 is drained')
+    expect((await reopen()).evidence).toBe('a1 is drained')
   })
 })
 

@@ -54,8 +54,8 @@ export const maintenanceMutations: readonly Mutation[] = [
     name: 'spare/reopen',
     rule: 'An agent whose instances could not move takes tasks again.',
     file: 'src/operations/nodes/drain-agent.ts',
-    find: "return agentStatus === 'deactivated'",
-    replace: 'return false',
+    find: "evidence = agentStatus === 'deactivated'",
+    replace: 'evidence = false',
     tests: ['test/unit/runs/spare-instances.test.ts'],
   },
   {
