@@ -679,7 +679,8 @@ describe('simulated services on loopback', unless(reason), () => {
   test('tasks of an agent that a new leader still waits for are not started elsewhere', async () => {
     const tasksOf = async (host: string) => {
       const apps = listAt(parseJson((await ask(host, 8080, '/v2/apps')).text), 'apps')
-      return apps.flatMap(app => listAt(app, 'tasks').map(task => textAt(task, 'id'))).toSorted()
+      const started = apps.flatMap(app => listAt(app, 'tasks')).filter(task => textAt(task, 'startedAt') !== '')
+      return started.map(task => textAt(task, 'id')).toSorted()
     }
     const before = await until('Marathon knows four tasks', 10, async () => {
       const found = await tasksOf(cluster.address('m1'))

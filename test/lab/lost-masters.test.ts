@@ -39,7 +39,9 @@ describe(`masters with ${mesos} Mesos and databases`, unless(missing), () => {
   const get = (port: number, path: string, filter: string) =>
     on('m1', `curl -fsS m1:${port}${path} >/tmp/answer && jq -c '${filter}' /tmp/answer`)
   const taskIds = async (): Promise<string[]> =>
-    JSON.parse(await get(8080, '/v2/apps?embed=apps.tasks', '[.apps[].tasks[].id] | sort'))
+    JSON.parse(
+      await get(8080, '/v2/apps?embed=apps.tasks', '[.apps[].tasks[] | select(.state == "TASK_RUNNING").id] | sort'),
+    )
   const znode = (words: string) => on('m1', `/opt/lab/bin/node /opt/lab/repo/test/e2e/programs/${words}`)
 
   beforeAll(async () => {

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { until } from '../../lab/deadline.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { mastersOf, onNode } from './lab-cluster.ts'
+import { hasStartedAndStays, mastersOf, onNode } from './lab-cluster.ts'
 
 const port = { marathon: 8080, metronome: 9000 } as const
 
@@ -40,7 +40,7 @@ const apps = z.object({
       id: z.string(),
       instances: z.number(),
       cmd: z.string(),
-      tasks: z.array(z.object({ id: z.string() })),
+      tasks: z.array(z.object({ id: z.string(), state: z.string() })),
     }),
   ),
 })
@@ -48,7 +48,7 @@ const apps = z.object({
 /** By id, each with its command, instances and tasks. */
 export async function appsNow(lab: Lab) {
   const found = apps.parse(await call(lab, 'marathon', 'GET', '/v2/apps')).apps
-  return new Map(found.map(app => [app.id, app]))
+  return new Map(found.map(app => [app.id, { ...app, tasks: app.tasks.filter(hasStartedAndStays) }]))
 }
 
 export const putJob = (lab: Lab, id: string, job: object) => call(lab, 'metronome', 'PUT', `/v1/jobs/${id}`, job)

@@ -114,13 +114,16 @@ const apps = z.object({
   ),
 })
 
-/** Every app with its tasks, sorted, as the leading Marathon tells them. */
+/** Marathon also lists tasks that are staging or ending, and the last task of an instance that waits. */
+export const hasStartedAndStays = ({ state }: { state: string }): boolean => /^TASK_(RUNNING|UNREACHABLE)$/.test(state)
+
+/** Every app with its started tasks, sorted, as the leading Marathon tells them. */
 export async function appsOf(lab: Lab): Promise<z.output<typeof apps>['apps']> {
   const [one = ''] = mastersOf(lab)
   const text = await onNode(lab, one, `curl -fsS http://${lab.node(one).address}:8080/v2/apps`)
   const found = apps.parse(JSON.parse(text)).apps
   const byId = (a: { id: string }, b: { id: string }) => a.id.localeCompare(b.id)
-  return found.map(app => ({ ...app, tasks: app.tasks.toSorted(byId) })).toSorted(byId)
+  return found.map(app => ({ ...app, tasks: app.tasks.filter(hasStartedAndStays).toSorted(byId) })).toSorted(byId)
 }
 
 /** The pids of an agent's tasks. Only those of real Mesos are processes. */

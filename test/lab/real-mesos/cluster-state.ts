@@ -14,8 +14,8 @@ export function tasksIn(state: Json, frameworkId: string): readonly Task[] {
 
 function taskOf(task: Json, agents: readonly Json[], isCompleted: boolean): Task | undefined {
   const state = textAt(task, 'state')
-  if (!isCompleted && /^TASK_(STAGING|STARTING|KILLING)$/.test(state)) return undefined
-  const hasEnded = isCompleted || !/^TASK_(RUNNING|UNREACHABLE)$/.test(state)
+  if (!isCompleted && /^TASK_(STAGING|STARTING)$/.test(state)) return undefined
+  const hasEnded = isCompleted || !/^TASK_(RUNNING|KILLING|UNREACHABLE)$/.test(state)
   const agentId = textAt(task, 'slave_id')
   const agent = agents.find(each => textAt(each, 'id') === agentId)
   const statuses = listAt(task, 'statuses')
@@ -32,11 +32,19 @@ function taskOf(task: Json, agents: readonly Json[], isCompleted: boolean): Task
     role: textAt(task, 'role'),
     containerId: idAt(container, 'container_id'),
     startingAt: numberAt(statuses[0], 'timestamp'),
-    runningAt: Number(timestamp),
+    // A result of its health check replaces the status TASK_RUNNING, so the first status stands for its start.
+    runningAt: numberAt(statuses[0], 'timestamp'),
     ...(healthy === true && { healthyAt: Number(timestamp) }),
     ...(hasEnded && { endedAt: Number(timestamp) }),
     executorPid: numberAt(container, 'executor_pid'),
     statusUuid: '',
     address: textAt(agent, 'hostname'),
   }
+}
+
+/** Returns what constraints can name of an agent or a master, apart from its host: its attributes, `@region` and `@zone`. */
+export function fieldsOf(node: Json): Readonly<Record<string, string>> {
+  const attributes = Object.entries(objectAt(node, 'attributes')).map(([name, value]) => [name, String(value)])
+  const domain = Object.entries(objectAt(objectAt(node, 'domain'), 'fault_domain'))
+  return Object.fromEntries([...attributes, ...domain.map(([name, part]) => [`@${name}`, textAt(part, 'name')])])
 }

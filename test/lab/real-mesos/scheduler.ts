@@ -11,17 +11,10 @@ import {
   parseJson,
   textAt,
 } from '../services/json.ts'
-import {
-  type FromFramework,
-  type Offer,
-  type Program,
-  portOf,
-  type StartingTask,
-  type ToFramework,
-} from '../services/lab-messages.ts'
+import type { FromFramework, Offer, Program, StartingTask, ToFramework } from '../services/lab-messages.ts'
 import { hasEnded } from '../services/mesos-model.ts'
 import { goneIn } from '../services/registry.ts'
-import { tasksIn } from './cluster-state.ts'
+import { fieldsOf, tasksIn } from './cluster-state.ts'
 import { call, eventsIn, idAt } from './http-api.ts'
 
 type Message<Kind> = Extract<FromFramework, { kind: Kind }>
@@ -29,7 +22,10 @@ type Listener = { readonly message: (message: ToFramework) => void; readonly clo
 
 /** Marathon's --failover_timeout: for so many seconds, its tasks run on without it. */
 const oneWeek = 604_800
-const capabilities = ['MULTI_ROLE', 'PARTITION_AWARE', 'RESERVATION_REFINEMENT'].map(type => ({ type }))
+const capabilities = [
+  ...['MULTI_ROLE', 'PARTITION_AWARE', 'RESERVATION_REFINEMENT'],
+  ...['TASK_KILLING_STATE', 'GPU_RESOURCES', 'REGION_AWARE'],
+].map(type => ({ type }))
 const hasDocker = existsSync('/usr/sbin/dockerd')
 /** Longer than Mesos' allocation interval, so that others get their turn. A real Marathon refuses for minutes, and revives. */
 const refusalSeconds = 2
@@ -141,9 +137,8 @@ export class Scheduler {
       this.#listener.message({
         kind: 'cluster',
         frameworkId: this.#frameworkId,
-        attributes: Object.fromEntries(
-          listAt(state, 'slaves').map(agent => [textAt(agent, 'id'), attributesOf(agent)]),
-        ),
+        attributes: Object.fromEntries(listAt(state, 'slaves').map(agent => [textAt(agent, 'id'), fieldsOf(agent)])),
+        region: fieldsOf(state)['@region'] ?? '',
         registered: idsIn('slaves'),
         awaited: idsIn('recovered_slaves'),
         gone,
@@ -211,9 +206,9 @@ export class Scheduler {
   }
 
   #launch(message: Message<'launch'>): void {
-    const { agentId, taskId, name, cpus, mem, image, failsAfter, checkedAfter, program, reservation } = message
+    const { agentId, taskId, name, cpus, mem, gpus, image, checkedAfter, endsAfterKill, program, reservation } = message
     const role = reservation?.role ?? this.#role
-    const unreserved = Object.entries({ cpus, mem }).map(([name, value]) => ({
+    const unreserved = Object.entries({ cpus, mem, ...(gpus > 0 && { gpus }) }).map(([name, value]) => ({
       name,
       type: 'SCALAR',
       scalar: { value },
@@ -223,12 +218,18 @@ export class Scheduler {
       task_id: { value: taskId },
       agent_id: { value: agentId },
       resources: reservation?.resources ?? unreserved,
-      // Whatever the app says: the lab does not have its programs.
-      command: { value: failsAfter === undefined ? 'exec sleep infinity' : `sleep ${failsAfter}; exit 1` },
+      command: { value: toStandIn(message) },
+      ...(endsAfterKill !== undefined && toKillPolicy(endsAfterKill)),
       ...(checkedAfter !== undefined && {
-        health_check: { type: 'COMMAND', command: { value: 'true' }, delay_seconds: checkedAfter },
+        health_check: {
+          type: 'COMMAND',
+          command: { value: 'true' },
+          ...patientCheck,
+          delay_seconds: checkedAfter,
+          interval_seconds: 60,
+        },
       }),
-      ...(program && toRun(program, portOf(taskId))),
+      ...(program && toRun(program)),
       ...(image &&
         hasDocker && {
           container: {
@@ -247,16 +248,24 @@ const isReserved = (resource: Json): boolean => listAt(resource, 'reservations')
 /** On a busy machine, the lab's programs may take long to start. They are never killed for that. */
 const patientCheck = { delay_seconds: 0, interval_seconds: 1, consecutive_failures: 2 ** 31 - 1 }
 
-function toRun({ command, env, healthPath: path }: Program, port: number): JsonObject {
+/** Returns the command that runs in place of an app's: the lab does not have its programs. */
+function toStandIn({ failsAfter, endsAfterKill }: Message<'launch'>): string {
+  if (failsAfter !== undefined) return `sleep ${failsAfter}; exit 1`
+  return endsAfterKill === undefined ? 'exec sleep infinity' : "trap '' TERM; exec sleep infinity"
+}
+
+const toKillPolicy = (seconds: number): JsonObject => ({
+  kill_policy: { grace_period: { nanoseconds: seconds * 1e9 } },
+})
+
+function toRun({ command, env, healthPath: path, port, graceSeconds }: Program): JsonObject {
   const variables = Object.entries({ ...env, PORT0: port }).map(([name, value]) => ({ name, value: String(value) }))
   return {
     command: { value: command, environment: { variables } },
+    ...toKillPolicy(graceSeconds),
     ...(path && { health_check: { type: 'HTTP', http: { port, path }, ...patientCheck } }),
   }
 }
-
-const attributesOf = (agent: Json): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(objectAt(agent, 'attributes')).map(([name, value]) => [name, String(value)]))
 
 const groupByAgentAndRole = (offers: readonly Json[]): readonly (readonly Json[])[] => [
   ...Map.groupBy(offers, offer => `${idAt(offer, 'agent_id')} ${roleOf(offer)}`).values(),
@@ -275,6 +284,7 @@ const summarize = (offers: readonly Json[]): readonly Offer[] =>
       host: textAt(group[0], 'hostname'),
       role: roleOf(group[0]),
       unreserved: { cpus: amount('cpus'), mem: amount('mem'), disk: amount('disk') },
+      gpus: amount('gpus'),
       reserved: resources.filter(isReserved),
     }
   })

@@ -34,6 +34,7 @@ export type Offer = Place & {
   /** The simulated master does not give what is unreserved to one role at a time. */
   readonly isForAnyRole?: true
   readonly unreserved: Amounts
+  readonly gpus?: number
   readonly reserved: readonly JsonObject[]
 }
 
@@ -42,13 +43,15 @@ export type Operation = {
   readonly resources: readonly JsonObject[]
 }
 
-export const portOf = (taskId: string): number => 31000 + (crc32(taskId) % 1000)
+export const portOf = (taskId: string, index = 0): number => 31000 + ((crc32(taskId) + index) % 1000)
 
 export type Program = {
   readonly command: string
   readonly env: JsonObject
-  /** What its health check asks for on its port, or ''. */
+  /** What Mesos' health check asks for on its port, or ''. */
   readonly healthPath: string
+  readonly port: number
+  readonly graceSeconds: number
 }
 
 export type FromFramework =
@@ -67,12 +70,15 @@ export type FromFramework =
       readonly name: string
       readonly cpus: number
       readonly mem: number
+      readonly gpus: number
       /** Empty unless the app runs in Docker. */
       readonly image: string
       /** Seconds, for a task that fails. */
       readonly failsAfter?: number
       /** Seconds until the first result, for a task with a health check. */
       readonly checkedAfter?: number
+      /** Seconds, for a task that ignores TERM: its grace period. */
+      readonly endsAfterKill?: number
       /** For one of the lab's own programs, which real Mesos runs. */
       readonly program?: Program
       /** What was offered, for a task with persistent volumes. */
@@ -95,11 +101,15 @@ export type FromFramework =
     }
   | { readonly kind: 'kill'; readonly taskId: string }
 
+export type Launch = Extract<FromFramework, { kind: 'launch' }>
+
 export type ClusterReport = {
   readonly kind: 'cluster'
   readonly frameworkId: string
-  /** By the agent's id. */
+  /** By the agent's id. Its fault domain is among them, as `@region` and `@zone`. */
   readonly attributes: Readonly<Record<string, AgentInfo['attributes']>>
+  /** The master's, if it has a fault domain. */
+  readonly region?: string
   readonly registered: readonly string[]
   /** Agents of the registry that have not registered with this leader yet: nothing is known of their tasks. */
   readonly awaited: readonly string[]

@@ -1,9 +1,15 @@
 // What a leading Mesos master does: recovers its registry, admits agents, watches them, and passes tasks to them.
 // Rules: apache/mesos src/master/master.cpp (registration, SlaveObserver, markUnreachable).
-import { randomUUID } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { Json } from './json.ts'
-import { type FromAgent, type FromFramework, messageOf, type ToAgent, type ToFramework } from './lab-messages.ts'
+import {
+  type FromAgent,
+  type FromFramework,
+  type Launch,
+  messageOf,
+  type ToAgent,
+  type ToFramework,
+} from './lab-messages.ts'
 import { Link } from './link.ts'
 import { type DrainingCall, drained, drainStateOf, standingAfter, standingIn, withStanding } from './mesos-draining.ts'
 import { endedTasksPerFramework } from './mesos-flags.ts'
@@ -30,6 +36,7 @@ import {
   reservedAmounts,
   reservingRequest,
 } from './mesos-reservations.ts'
+import { beginKill, findDueEnd, startTask } from './mesos-tasks.ts'
 import type { Timing } from './node-config.ts'
 import type { Overlay } from './overlay.ts'
 import type { Registrar } from './registrar.ts'
@@ -320,47 +327,27 @@ export class Leading {
     }
   }
 
-  #launch(
-    frameworkId: string,
-    {
-      agentId,
-      taskId,
-      name,
-      cpus,
-      mem,
-      failsAfter,
-      checkedAfter,
-      reservation,
-    }: Extract<FromFramework, { kind: 'launch' }>,
-  ): void {
+  #launch(frameworkId: string, launch: Launch): void {
+    const { agentId, taskId, reservation } = launch
     const agent = this.#agents.get(agentId)
     const framework = this.#frameworks.get(frameworkId)
     if (agent === undefined || framework === undefined || !isActive(agent) || this.#tasks.has(taskId)) return
-    const task: Task = {
-      id: taskId,
-      name,
+    const task = startTask(launch, {
       frameworkId,
-      agentId,
-      state: 'TASK_RUNNING',
-      cpus,
-      mem,
       role: reservation?.role ?? framework.role,
-      containerId: randomUUID(),
-      startingAt: now(),
-      runningAt: now(),
-      ...(failsAfter !== undefined && { failsAt: now() + failsAfter }),
-      ...(checkedAfter !== undefined && { healthyAt: now() + checkedAfter }),
-      executorPid: 4711,
-      statusUuid: Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64'),
       address: agent.info.hostname,
-    }
+    })
     this.#tasks.set(taskId, task)
     this.#tell(this.#agentLinks.get(agentId), { kind: 'launch', task })
   }
 
   #kill(taskId: string): void {
     const task = this.#tasks.get(taskId)
-    if (task) this.#end(task, 'TASK_KILLED')
+    if (!task) return
+
+    const killed = hasEnded(task) ? task : beginKill(task)
+    if (hasEnded(killed) || findDueEnd(killed)) this.#end(killed, 'TASK_KILLED')
+    else this.#tasks.set(taskId, killed)
   }
 
   #end(task: Task, state: string): void {
@@ -379,9 +366,11 @@ export class Leading {
   }
 
   #tellFrameworks(): void {
-    for (const task of this.#tasks.values())
-      if (task.failsAt !== undefined && task.failsAt <= now() && this.#agentLinks.has(task.agentId))
-        this.#end(task, 'TASK_FAILED')
+    for (const task of this.#tasks.values()) {
+      const state = findDueEnd(task)
+      if (state && this.#agentLinks.has(task.agentId)) this.#end(task, state)
+    }
+
     const active = [...this.#agents.values()].filter(isActive)
     const cluster = {
       attributes: Object.fromEntries([...this.#agents].map(([id, { info }]) => [id, info.attributes])),

@@ -14,6 +14,7 @@ import {
   notFound,
   podStatus,
   queue,
+  readinessViews,
   taskViews,
 } from './marathon-views.ts'
 import { type Call, writes } from './marathon-writes.ts'
@@ -28,7 +29,7 @@ export async function answerAsLeader(
   const call = { state, id: toAbsoluteAppId(rest), query, body: null }
   const [read, write] = [method === 'GET' && reads[topic], writes[`${method} ${topic}`]]
   try {
-    if (read) return json(read({ ...facts, residents: state.residents }, call))
+    if (read) return json(read(facts, call))
     if (write) return await write({ ...call, body: method === 'DELETE' ? null : bodyOf(await request.body()) })
     return json({ message: `The lab does not simulate ${method} ${path}` }, 404)
   } catch (error) {
@@ -50,15 +51,20 @@ function bodyOf(text: string): Json {
 const reads: Readonly<Record<string, (facts: MarathonFacts, call: Call) => Json>> = {
   info: (facts, { state }) => info(facts, state.settings),
   leader: ({ leader = '' }) => ({ leader }),
-  deployments,
+  deployments: (facts, { state }) => deployments(facts, state),
   queue: (_, { state }) => queue(state),
-  tasks: facts => ({ tasks: facts.apps.flatMap(app => (app.kind === 'app' ? taskViews(facts, app) : [])) }),
+  tasks: (_, { state }) => ({ tasks: state.apps.flatMap(app => (app.kind === 'app' ? taskViews(state, app) : [])) }),
 
   apps(facts, { state, id: path, query }) {
     const showsFailure = path !== '/' || query.getAll('embed').some(name => /(lastTaskFailure|failures)$/.test(name))
+    const showsReadiness = query.getAll('embed').some(name => name.endsWith('.readiness'))
     const view = (app: App) => {
       const lastTaskFailure = showsFailure && state.failures.lastOf(app)
-      return { ...appView(facts, app), ...(lastTaskFailure && { lastTaskFailure }) }
+      return {
+        ...appView(facts, state, app),
+        ...(lastTaskFailure && { lastTaskFailure }),
+        ...(showsReadiness && { readinessCheckResults: readinessViews(state, app.id) }),
+      }
     }
     if (path === '/') return { apps: state.apps.filter(({ kind }) => kind === 'app').map(view) }
     const [, id = path, versions, version] = /^(.+)(\/versions)(?:\/([^/]+))?$/.exec(path) ?? []
@@ -89,6 +95,6 @@ const reads: Readonly<Record<string, (facts: MarathonFacts, call: Call) => Json>
 
   groups(facts, { state, id, query }) {
     if (!state.hasGroup(id)) throw notFound(`Group '${id}'`)
-    return groupView(facts, state.groups, id, query.getAll('embed'))
+    return groupView(facts, state, id, query.getAll('embed'))
   },
 }

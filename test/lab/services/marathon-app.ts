@@ -11,8 +11,8 @@ import {
 } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
-import type { FromFramework, Program } from './lab-messages.ts'
-import { isHealthy, type Task } from './mesos-model.ts'
+import { type Launch, type Program, portOf } from './lab-messages.ts'
+import type { Task } from './mesos-model.ts'
 
 export type App = {
   readonly kind: AppOrPodKind
@@ -116,27 +116,68 @@ function secondsUntilFailure({ definition }: App): number | undefined {
   return found ? Number(found[1] ?? 0) : undefined
 }
 
+/** Returns when a task begins to answer on its ports: at once, unless its command says how long it takes to start. */
+export const servesAt = (app: App, { runningAt }: Task): number => runningAt + secondsUntilServing(app)
+
+function secondsUntilServing({ definition }: App): number {
+  const [, ofShell, ofWebApp] = /^sleep (\d+); |\/web-app\.ts (\d+)/.exec(textAt(definition, 'cmd')) ?? []
+  return Number(ofShell ?? ofWebApp ?? 0)
+}
+
+/** Undefined for a task that ends at once. */
+function secondsAfterKill({ definition }: App): number | undefined {
+  if (!textAt(definition, 'cmd').includes("trap '' TERM")) return undefined
+  // Without a grace period, Mesos' command executor waits 3 s.
+  return Number(definition.taskKillGracePeriodSeconds ?? 3)
+}
+
+/** The ports that an app needs on its host, with 0 for any. */
+export function hostPortsOf({ definition }: App): readonly number[] {
+  const mappings = listAt(definition.container, 'portMappings').filter(isObject)
+  return [
+    ...listAt(definition, 'portDefinitions').map(each => (definition.requirePorts ? numberAt(each, 'port') : 0)),
+    ...mappings.filter(each => 'hostPort' in each).map(each => numberAt(each, 'hostPort')),
+  ]
+}
+
+export const portsOfTask = (app: App, taskId: string): readonly number[] =>
+  hostPortsOf(app).map((port, index) => port || portOf(taskId, index))
+
+export const readinessChecksOf = ({ definition }: App): readonly Json[] => listAt(definition, 'readinessChecks')
+
+export const isReady = (app: App, task: Task): boolean =>
+  readinessChecksOf(app).length === 0 || servesAt(app, task) <= Date.now() / 1000
+
 export const healthChecksOf = ({ definition }: App): readonly JsonObject[] =>
   listAt(definition, 'healthChecks').filter(isObject)
 
 /** Marathon runs the other kinds itself, and Mesos knows nothing of them. */
-const isRunByMesos = (check: JsonObject): boolean => /^(MESOS_|COMMAND)/.test(textAt(check, 'protocol'))
+export const isRunByMesos = (check: JsonObject): boolean => /^(MESOS_|COMMAND)/.test(textAt(check, 'protocol'))
 
 /** Undefined if Mesos does not check the app. */
 function secondsUntilMesosChecks(app: App): number | undefined {
   const check = healthChecksOf(app).find(isRunByMesos)
-  return check && numberAt(check, 'delaySeconds')
+  if (!check) return undefined
+  return Math.max(numberAt(check, 'delaySeconds'), check.protocol === 'COMMAND' ? 0 : secondsUntilServing(app))
 }
 
-function programOf(app: App): Program | undefined {
+function programOf(app: App, taskId: string): Program | undefined {
   const command = textAt(app.definition, 'cmd')
   if (!command.startsWith('exec /opt/lab/')) return undefined
-  return { command, env: objectAt(app.definition, 'env'), healthPath: textAt(healthChecksOf(app)[0], 'path') }
+  return {
+    command,
+    env: objectAt(app.definition, 'env'),
+    healthPath: textAt(healthChecksOf(app).find(isRunByMesos), 'path'),
+    port: portsOfTask(app, taskId)[0] ?? portOf(taskId),
+    // On a busy machine, the usual 3 s are too few for a program to end in order.
+    graceSeconds: Number(app.definition.taskKillGracePeriodSeconds ?? 60),
+  }
 }
 
-export function launchOf(app: App, agentId: string, taskId: string): Extract<FromFramework, { kind: 'launch' }> {
+export function launchOf(app: App, agentId: string, taskId: string): Launch {
   const [failsAfter, checkedAfter] = [secondsUntilFailure(app), secondsUntilMesosChecks(app)]
-  const program = programOf(app)
+  const endsAfterKill = secondsAfterKill(app)
+  const program = programOf(app, taskId)
   return {
     kind: 'launch',
     agentId,
@@ -144,18 +185,14 @@ export function launchOf(app: App, agentId: string, taskId: string): Extract<Fro
     name: app.id.split('/').toReversed().join('.').slice(0, -1),
     cpus: amountOf(app, 'cpus'),
     mem: amountOf(app, 'mem'),
+    gpus: amountOf(app, 'gpus'),
     image: dockerImageOf(app),
     ...(failsAfter !== undefined && { failsAfter }),
     ...(checkedAfter !== undefined && { checkedAfter }),
+    ...(endsAfterKill !== undefined && { endsAfterKill }),
     ...(program && { program }),
   }
 }
-
-/** Every check passes at its first try. Marathon's own come at their next interval, which here is a whole one away. */
-export const passesHealthChecks = (app: App, task: Task): boolean =>
-  healthChecksOf(app).every(check =>
-    isRunByMesos(check) ? isHealthy(task) : task.runningAt + numberAt(check, 'intervalSeconds') <= Date.now() / 1000,
-  )
 
 /** How many healthy instances a deployment leaves, and how many run at most (TaskReplaceActor.computeRestartStrategy). */
 export function restartLimitsOf(app: App): { minHealthy: number; maxCapacity: number } {

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { type JsonObject, numberAt, objectAt, textAt } from './json.ts'
 import type { ClusterReport, FromFramework, Offer } from './lab-messages.ts'
-import { type App, instancesOf, launchOf, passesHealthChecks, roleOf } from './marathon-app.ts'
+import { type App, instancesOf, launchOf, roleOf } from './marathon-app.ts'
 import type { OfferRound } from './marathon-offers.ts'
 import {
   amountsOf,
@@ -31,10 +31,13 @@ const reservationTimeoutMs = 20_000
 const offersLastMs = 4_000
 
 const now = (): string => new Date().toISOString()
-const isActive = ({ condition }: Resident): boolean => /^(Provisioned|Running|Unreachable)$/.test(condition)
+const isActive = ({ condition }: Resident): boolean => /^(Provisioned|Running|Killing|Unreachable)$/.test(condition)
 const isScheduled = (resident: Resident): boolean => resident.goal === 'Running' && !isActive(resident)
 const conditionOf = ({ state }: Task): string =>
   state.replace(/^TASK_(.)([A-Z]*).*/, (_, first, rest) => first + rest.toLowerCase()).replace('Lost', 'Gone')
+
+/** The lightest instances are stopped first. */
+const weightOf = ({ condition }: Resident): number => ({ Unreachable: 1, Provisioned: 2, Running: 4 })[condition] ?? 5
 
 function become(resident: Resident, condition: string): void {
   if (resident.condition !== condition) Object.assign(resident, { condition, since: now() })
@@ -73,6 +76,14 @@ export class MarathonResidents {
 
   knows(taskId: string): boolean {
     return this.#residents.get(instanceIdOf(taskId))?.task?.id === taskId
+  }
+
+  isStopping(taskId: string): boolean {
+    return this.#residents.get(instanceIdOf(taskId))?.goal === 'Stopped'
+  }
+
+  versionOf(instanceId: string): string | undefined {
+    return this.#residents.get(instanceId)?.version
   }
 
   listScheduled(app: App): readonly Resident[] {
@@ -114,7 +125,7 @@ export class MarathonResidents {
       const message = this.#freeUnknown(offer, cluster.frameworkId)
       if (message) messages.push(message)
     }
-    for (const app of apps.filter(each => !this.#isDelayed(each)))
+    for (const app of apps.filter(each => !this.#isDelayed(each) && !this.#state.isQueueDead))
       for (const resident of this.listScheduled(app)) {
         const message = resident.reservation
           ? this.#launch(app, resident, cluster)
@@ -148,14 +159,14 @@ export class MarathonResidents {
     }
   }
 
-  /** Scaling down keeps instances and their volumes, and scaling up takes those first. */
+  /** Scaling down stops running instances before waiting ones. It keeps their volumes, and scaling up takes those first. */
   #scale(app: App): void {
     const own = this.of(app.id)
     const age = (each: Resident) => (each.condition === 'Running' ? Date.parse(each.since) : 0)
     const order = app.definition.killSelection === 'OLDEST_FIRST' ? -1 : 1
     const wanted = own
       .filter(({ goal }) => goal === 'Running')
-      .toSorted((a, b) => Number(!age(a)) - Number(!age(b)) || order * (age(a) - age(b)))
+      .toSorted((a, b) => weightOf(b) - weightOf(a) || order * (age(a) - age(b)))
     for (const resident of wanted.slice(instancesOf(app))) resident.goal = 'Stopped'
     const stopped = own.filter(each => each.goal === 'Stopped' && each.reservation && !isActive(each))
     for (let count = wanted.length; count < instancesOf(app); count++) {
@@ -178,9 +189,10 @@ export class MarathonResidents {
 
   /** A new version needs the old one's volume, so the old task ends first. */
   #toReplace(app: App): readonly string[] {
-    const running = this.#state.tasks.filter(({ id }) => this.knows(id) && appIdOf(instanceIdOf(id)) === app.id)
+    const own = this.#state.tasks.filter(({ id }) => this.knows(id) && appIdOf(instanceIdOf(id)) === app.id)
+    const running = own.filter(({ state }) => state !== 'TASK_KILLING')
     const old = running.filter(({ id }) => this.#state.isReplaced(id))
-    const ready = running.filter(task => old.includes(task) || passesHealthChecks(app, task))
+    const ready = running.filter(task => old.includes(task) || this.#state.isUp(app, task))
     const share = numberAt(objectAt(app.definition, 'upgradeStrategy'), 'minimumHealthCapacity')
     const staying = Math.min(Math.ceil(instancesOf(app) * share), instancesOf(app) - 1)
     return old.slice(0, Math.max(0, ready.length - staying)).map(({ id }) => id)
@@ -236,7 +248,7 @@ export class MarathonResidents {
     const { agentId, host } = offer
     const taskId = task ? nextIncarnation(task.id) : `${id}._app.1`
     resident.agent = { agentId, host }
-    resident.version = app.version
+    if (resident.version < app.configVersion) resident.version = app.version
     resident.task = { id: taskId, stagedAt: now(), startedAt: '', condition: '' }
     become(resident, 'Provisioned')
     return { ...launchOf(app, agentId, taskId), reservation: { role, resources } }
@@ -245,7 +257,7 @@ export class MarathonResidents {
   #reserve(app: App, resident: Resident, offers: OfferRound, frameworkId: string) {
     const { role } = resident
     const taken = this.of(app.id).flatMap(({ agent }) => agent ?? [])
-    const place = offers.take({ app, role, amounts: amountsOf(app), taken, declines: this.#state.declinesOf(app) })
+    const place = this.#state.findPlace(app, role, taken, offers)
     if (!place) return undefined
     const { agentId, host } = place
     const deadline = new Date(Date.now() + reservationTimeoutMs).toISOString()

@@ -28,6 +28,8 @@ export type Deployment = {
   readonly newGroups: readonly string[]
   /** Tasks of the apps as they were before; they go once new ones run. */
   readonly replaces: readonly string[]
+  /** Apps whose count it only lowers. It does not wait for their other instances. */
+  readonly lowers: readonly string[]
   /** Milliseconds since 1970. */
   readonly began: number
 }
@@ -121,6 +123,7 @@ export async function loadDeployments(session: Storage, settings: MarathonSettin
     before: listAt(value, 'before').map(app => appFrom(app, settings)),
     newGroups: strings(value, 'newGroups'),
     replaces: strings(value, 'replaces'),
+    lowers: strings(value, 'lowers'),
     began: numberAt(value, 'began'),
   }))
 }

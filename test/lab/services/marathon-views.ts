@@ -4,21 +4,21 @@ import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/id
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
-import { portOf } from './lab-messages.ts'
+import type { Place } from './lab-messages.ts'
 import {
   type App,
-  healthChecksOf,
   instancesOf,
-  passesHealthChecks,
+  isReady,
+  portsOfTask,
   Refused,
+  readinessChecksOf,
   refuseFor,
   roleOf,
 } from './marathon-app.ts'
 import { summarizeDeclines } from './marathon-offers.ts'
 import { instanceIdOf } from './marathon-resident.ts'
-import type { MarathonResidents } from './marathon-residents.ts'
 import type { MarathonState } from './marathon-state.ts'
-import type { Deployment, Group } from './marathon-store.ts'
+import type { Deployment } from './marathon-store.ts'
 import type { Task } from './mesos-model.ts'
 
 export type MarathonFacts = {
@@ -30,7 +30,6 @@ export type MarathonFacts = {
   readonly apps: readonly App[]
   readonly deployments: readonly Deployment[]
   readonly tasks: readonly Task[]
-  readonly residents?: MarathonResidents
   /** The fault of a deployment that does not end. */
   readonly deploymentRuns: boolean
   readonly leaderSince: number | undefined
@@ -59,65 +58,85 @@ export function definitionView({ kind, definition, version, configVersion }: App
   return { ...definition, version, ...(kind === 'app' ? { versionInfo } : {}) }
 }
 
-export function appView(facts: MarathonFacts, app: App): JsonObject {
-  const { apps, deployments: all, tasks, deploymentRuns } = facts
-  const running = tasksOfApp(tasks, app).filter(({ state }) => state === 'TASK_RUNNING')
+export function appView(facts: MarathonFacts, state: MarathonState, app: App): JsonObject {
+  const { apps, deployments: all, deploymentRuns } = facts
+  const tasks = taskViews(state, app)
+  const countIn = (name: string) => tasks.filter(task => task.state === name).length
+
+  // A task that is staging or ending counts too, with the results of its instance.
+  const alives = tasks
+    .filter(task => /^TASK_(STAGING|RUNNING|KILLING)$/.test(textAt(task, 'state')))
+    .map(task =>
+      listAt(task, 'healthCheckResults')
+        .filter(isObject)
+        .map(({ alive }) => alive),
+    )
+
   return {
     ...definitionView(app),
-    tasksStaged: 0,
-    tasksRunning: running.length,
-    tasksHealthy: healthChecksOf(app).length > 0 ? running.filter(task => passesHealthChecks(app, task)).length : 0,
-    tasksUnhealthy: 0,
+    tasksStaged: countIn('TASK_STAGING'),
+    tasksRunning: countIn('TASK_RUNNING'),
+    tasksHealthy: alives.filter(results => results.length > 0 && results.every(Boolean)).length,
+    tasksUnhealthy: alives.filter(results => results.includes(false)).length,
     deployments: [
       ...all.filter(deployment => deployment.apps.includes(app.id)).map(({ id }) => ({ id })),
       ...(deploymentRuns && app.id === apps[0]?.id ? [{ id: deploymentId }] : []),
     ],
-    tasks: taskViews(facts, app),
+    tasks,
   }
 }
 
-/** An instance with volumes shows its last task also after that has ended. */
-export function taskViews(
-  { tasks, residents }: Pick<MarathonFacts, 'tasks' | 'residents'>,
-  app: App,
-): readonly JsonObject[] {
-  const own = tasksOfApp(tasks, app)
-  const withVolumes = residents?.of(app.id) ?? []
-  const volumesOf = (taskId: string) => {
-    const resident = withVolumes.find(({ task }) => task?.id === taskId)
-    return { localVolumes: resident?.reservation?.volumeIds ?? [], role: resident?.role ?? roleOf(app) }
-  }
-  const ended = withVolumes.flatMap(({ task, agent }) => {
-    if (!task || !agent || own.some(({ id }) => id === task.id)) return []
-    const state = `TASK_${task.condition.replace('Provisioned', 'Staging').toUpperCase()}`
+/** An instance that waits shows its last task, also after that has ended. */
+export function taskViews(state: MarathonState, app: App): readonly JsonObject[] {
+  const withVolumes = state.residents.of(app.id)
+  const view = (id: string, { agentId, host }: Place, taskState: string): JsonObject => {
+    const resident = withVolumes.find(({ task }) => task?.id === id)
+    const { '@region': region, '@zone': zone } = state.attributes[agentId] ?? {}
     return {
-      id: task.id,
+      id,
       appId: app.id,
-      slaveId: agent.agentId,
-      host: agent.host,
-      state,
+      slaveId: agentId,
+      host,
+      state: taskState,
       ports: [],
-      ...volumesOf(task.id),
+      healthCheckResults: state.health.show(id),
+      localVolumes: resident?.reservation?.volumeIds ?? [],
+      role: resident?.role ?? roleOf(app),
+      ...(region && zone && { region, zone }),
     }
-  })
-  const alive = own.map(task => ({
-    id: task.id,
-    appId: app.id,
-    slaveId: task.agentId,
-    host: task.address,
-    state: task.state,
-    stagedAt: new Date(task.startingAt * 1000).toISOString(),
-    startedAt: new Date(task.runningAt * 1000).toISOString(),
-    // Only schedulers listen.
-    ports: textAt(app.definition.labels, 'DCOS_SERVICE_PORT_INDEX') ? [portOf(task.id)] : [],
-    version: app.version,
-    // There is none before the first check.
-    healthCheckResults: passesHealthChecks(app, task)
-      ? healthChecksOf(app).map(() => ({ alive: true, consecutiveFailures: 0, instanceId: instanceIdOf(task.id) }))
-      : [],
-    ...volumesOf(task.id),
-  }))
-  return [...alive, ...ended]
+  }
+  const ofActive = (id: string) => ({ ports: portsOfTask(app, id), version: state.versionOfTask(app, id) })
+
+  const views = tasksOfApp(state.tasks, app).map(
+    (task): JsonObject => ({
+      ...view(task.id, { agentId: task.agentId, host: task.address }, task.state),
+      ...ofActive(task.id),
+      stagedAt: new Date(task.startingAt * 1000).toISOString(),
+      startedAt: new Date(task.runningAt * 1000).toISOString(),
+    }),
+  )
+  for (const { id, ...place } of state.startingOf(app))
+    views.push({ ...view(id, place, 'TASK_STAGING'), ...ofActive(id) })
+  for (const { id, agentId, address, state: end } of tasksOfApp(state.ended, app))
+    views.push(view(id, { agentId, host: address }, end))
+
+  for (const { task, agent } of withVolumes) {
+    if (!task || !agent || views.some(({ id }) => id === task.id)) continue
+    views.push(view(task.id, agent, `TASK_${task.condition.replace('Provisioned', 'Staging').toUpperCase()}`))
+  }
+  return views
+}
+
+/** Marathon asks only the tasks that a running deployment has started. */
+export function readinessViews(state: MarathonState, appId: string): readonly JsonObject[] {
+  const app = state.app(appId)
+  const deployment = state.deployments.find(({ apps }) => apps.includes(appId))
+  if (!app || !deployment) return []
+
+  const started = tasksOfApp(state.tasks, app).filter(({ startingAt }) => startingAt >= deployment.began / 1000)
+  return started.flatMap(task =>
+    readinessChecksOf(app).map(check => ({ name: textAt(check, 'name'), taskId: task.id, ready: isReady(app, task) })),
+  )
 }
 
 /** An instance is one task here, however many containers it has. */
@@ -140,18 +159,19 @@ export function podStatus({ tasks }: MarathonFacts, pod: App): JsonObject {
 
 export function groupView(
   facts: MarathonFacts,
-  groups: readonly Group[],
+  state: MarathonState,
   id: string,
   embed: readonly string[],
 ): JsonObject {
+  const { groups } = state
   const own = groups.find(group => group.id === id)
   const children = <T extends { readonly id: string }>(name: string, all: readonly T[]) =>
     embed.length === 0 || embed.includes(`group.${name}`) ? all.filter(child => getParentGroupId(child.id) === id) : []
   return {
     id,
-    apps: children('apps', facts.apps).flatMap(app => (app.kind === 'app' ? appView(facts, app) : [])),
+    apps: children('apps', facts.apps).flatMap(app => (app.kind === 'app' ? appView(facts, state, app) : [])),
     pods: children('pods', facts.apps).flatMap(pod => (pod.kind === 'pod' ? podStatus(facts, pod) : [])),
-    groups: children('groups', groups).map(child => groupView(facts, groups, child.id, embed)),
+    groups: children('groups', groups).map(child => groupView(facts, state, child.id, embed)),
     dependencies: own?.dependencies ?? [],
     version:
       facts.apps
@@ -163,13 +183,10 @@ export function groupView(
 }
 
 /** All steps run at once here, so the last one counts as the current one. */
-const deploymentView = ({
-  id,
-  version,
-  apps,
-  pods,
-  steps,
-}: Pick<Deployment, 'id' | 'version' | 'apps' | 'pods' | 'steps'>): Json => ({
+const deploymentView = (
+  state: MarathonState,
+  { id, version, apps, pods, steps }: Pick<Deployment, 'id' | 'version' | 'apps' | 'pods' | 'steps'>,
+): Json => ({
   id,
   version,
   affectedApps: apps,
@@ -177,21 +194,29 @@ const deploymentView = ({
   steps,
   currentActions: listAt(steps.at(-1), 'actions')
     .filter(isObject)
-    .map(action => ({ ...action, readinessCheckResults: [] })),
+    .map(action => ({ ...action, readinessCheckResults: readinessViews(state, textAt(action, 'app')) })),
   currentStep: steps.length,
   totalSteps: steps.length,
 })
 
-export function deployments({ apps: [first], deployments: all, deploymentRuns }: MarathonFacts): Json {
-  if (!deploymentRuns || !first) return all.map(deploymentView)
+export function deployments(
+  { apps: [first], deployments: all, deploymentRuns }: MarathonFacts,
+  state: MarathonState,
+): Json {
+  if (!deploymentRuns || !first) return all.map(each => deploymentView(state, each))
   const steps = [{ actions: [{ action: 'ScaleApplication', app: first.id }] }]
-  return [...all, { id: deploymentId, version: first.version, apps: [first.id], pods: [], steps }].map(deploymentView)
+  return [...all, { id: deploymentId, version: first.version, apps: [first.id], pods: [], steps }].map(each =>
+    deploymentView(state, each),
+  )
 }
 
 export const queue = (state: MarathonState): JsonObject => ({
   queue: state.apps.flatMap(app => {
-    const [count, secondsLeft] = [state.countScheduled(app), state.failures.secondsLeft(app)]
+    // An instance leaves the queue only once its task runs.
+    const count = state.countScheduled(app) + state.startingOf(app).length
     if (count === 0) return []
+
+    const secondsLeft = state.failures.secondsLeft(app)
     const wholeSeconds = Math.trunc(secondsLeft ?? -1)
     const failedAt = secondsLeft === undefined ? undefined : state.failures.lastOf(app)?.timestamp
     return {

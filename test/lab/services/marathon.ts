@@ -1,5 +1,6 @@
 // Simulated Marathon (unit dcos-marathon, port 8080): elected in the real ZooKeeper, keeps its apps' instances on the agents.
 
+import { existsSync, readFileSync } from 'node:fs'
 import { Scheduler } from '../real-mesos/scheduler.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, json, plain, type Request, serve, unauthorized } from './http.ts'
@@ -11,9 +12,9 @@ import { dial, type Link } from './link.ts'
 import { answerAsLeader } from './marathon-api.ts'
 import { MarathonInstances } from './marathon-instances.ts'
 import { MarathonState } from './marathon-state.ts'
-import { keepFrameworkId, loadFrameworkId } from './marathon-store.ts'
+import { keepFrameworkId, loadFrameworkId, marathonSettingsOf } from './marathon-store.ts'
 import { type MarathonFacts, metrics } from './marathon-views.ts'
-import { componentsOf, installedVersion, readNodeConfig } from './node-config.ts'
+import { componentsOf, installedVersion, nodePath, readNodeConfig } from './node-config.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
 
 const port = 8080
@@ -54,8 +55,13 @@ const facts = (): MarathonFacts => ({
   deploymentRuns: faultIsOn(config.root, 'deployment-running'),
 })
 
+function readDeploymentSeconds(): number {
+  const file = nodePath(config, '/var/lib/lab/settings/deployment-seconds')
+  return existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1
+}
+
 async function lead(session: ZookeeperSession): Promise<void> {
-  const loaded = await MarathonState.load(session, config)
+  const loaded = await MarathonState.load(session, marathonSettingsOf(config), readDeploymentSeconds)
   instances = new MarathonInstances(session, loaded)
   await instances.load()
   state = loaded
@@ -129,11 +135,18 @@ async function answer(request: Request): Promise<Answer> {
 
 async function asLeader(request: Request, leading: MarathonState): Promise<Answer> {
   if (request.path === '/ping') return plain(200, 'pong')
+  if (request.method === 'DELETE' && request.path === '/v2/leader') return abdicate()
   if (request.path === '/metrics') return json(metrics(facts()))
   if (request.method === 'GET') return answerAsLeader(request, leading, facts())
   const done = changing.then(() => answerAsLeader(request, leading, facts()))
   changing = done.catch(() => undefined)
   return done
+}
+
+/** A real Marathon gives up its lead by ending, and systemd starts it again. */
+function abdicate(): Answer {
+  setTimeout(() => process.exit(0), 500)
+  return json({ message: 'Leadership will be abdicated shortly' })
 }
 
 await serve(address, port, answer)

@@ -5,7 +5,6 @@ import {
   type AgentInfo,
   agentCapabilities,
   type Framework,
-  hasEnded,
   healthCheckOf,
   isActive,
   masterInfo,
@@ -93,7 +92,7 @@ function task(found: Task): Json {
     resources: taskList(found),
     statuses: statusesOf(found).map(status),
     ...healthCheckOf(found),
-    status_update_state: hasEnded(found) ? found.state : 'TASK_RUNNING',
+    status_update_state: found.state === 'TASK_UNREACHABLE' ? 'TASK_RUNNING' : found.state,
     status_update_uuid: found.statusUuid,
   }
 }

@@ -250,7 +250,7 @@ export function metrics(measured: Measured): Metrics {
     'master/slave_unreachable_scheduled': counters.unreachableScheduled,
     'master/slave_unreachable_completed': counters.unreachableCompleted,
     'master/tasks_running': running.length,
-    'master/tasks_unreachable': tasks.length - running.length,
+    'master/tasks_unreachable': tasks.filter(({ state }) => state === 'TASK_UNREACHABLE').length,
     'master/tasks_killed': cluster.ended.filter(({ state }) => state === 'TASK_KILLED').length,
     'master/tasks_failed': cluster.ended.filter(({ state }) => state === 'TASK_FAILED').length,
     'registrar/log/ensemble_size': measured.masters,

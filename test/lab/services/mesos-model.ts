@@ -7,10 +7,11 @@ export type Task = {
   readonly name: string
   readonly frameworkId: string
   readonly agentId: string
-  /** `TASK_RUNNING`, `TASK_UNREACHABLE`, or how it has ended. */
+  /** `TASK_RUNNING`, `TASK_KILLING`, `TASK_UNREACHABLE`, or how it has ended. */
   readonly state: string
   readonly cpus: number
   readonly mem: number
+  readonly gpus?: number
   readonly role: string
   readonly containerId: string
   readonly startingAt: number
@@ -20,6 +21,9 @@ export type Task = {
   readonly healthyAt?: number
   /** Of one that will fail. */
   readonly failsAt?: number
+  /** Of one that ignores TERM: how many seconds it lives on after a kill. */
+  readonly endsAfterKill?: number
+  readonly killedAt?: number
   readonly executorPid: number
   readonly statusUuid: string
   /** The agent's address, for the task's network. */
@@ -81,6 +85,9 @@ export type Cluster = {
 
 export const hasEnded = ({ endedAt }: Task): boolean => endedAt !== undefined
 
+/** Whether it uses resources on an agent that is there. */
+export const isOnAgent = ({ state }: Task): boolean => state === 'TASK_RUNNING' || state === 'TASK_KILLING'
+
 export const isHealthy = ({ healthyAt, endedAt = Date.now() / 1000 }: Task): boolean =>
   healthyAt !== undefined && healthyAt <= endedAt
 
@@ -91,12 +98,12 @@ export type Status = { readonly state: string; readonly timestamp: number; reado
 
 /** What was said of a task, oldest first. A result of its health check replaces the status before it (Master::updateTask). */
 export function statusesOf(task: Task): readonly Status[] {
-  const { state, startingAt, runningAt, healthyAt = 0, endedAt } = task
-  const endings = state === 'TASK_KILLED' ? ['TASK_KILLING', state] : [state]
+  const { state, startingAt, runningAt, healthyAt = 0, killedAt, endedAt } = task
   return [
     { state: 'TASK_STARTING', timestamp: startingAt },
     { state: 'TASK_RUNNING', timestamp: runningAt, ...(isHealthy(task) && { timestamp: healthyAt, healthy: true }) },
-    ...(endedAt === undefined ? [] : endings.map(ending => ({ state: ending, timestamp: endedAt }))),
+    ...(killedAt === undefined ? [] : [{ state: 'TASK_KILLING', timestamp: killedAt }]),
+    ...(endedAt === undefined ? [] : [{ state, timestamp: endedAt }]),
   ]
 }
 

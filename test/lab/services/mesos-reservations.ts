@@ -1,8 +1,8 @@
 // What is reserved on a simulated agent at runtime, and the operator calls that change it. Pure.
 // Rules: apache/mesos src/common/resources_utils.cpp (getResourceConversions, convertResourceFormat), src/master/http.cpp.
 import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, sorted, textAt } from './json.ts'
-import type { Offer, Operation } from './lab-messages.ts'
-import type { Agent, Task } from './mesos-model.ts'
+import type { Amounts, Offer, Operation } from './lab-messages.ts'
+import type { Agent, AgentInfo, Task } from './mesos-model.ts'
 
 const reservingCalls = ['RESERVE_RESOURCES', 'CREATE_VOLUMES', 'DESTROY_VOLUMES', 'UNRESERVE_RESOURCES'] as const
 export type ReservingCall = (typeof reservingCalls)[number]
@@ -31,8 +31,10 @@ export function asOperatorCall(agentId: string, { type, resources }: Operation):
   return [call, { [call.toLowerCase()]: { agent_id: { value: agentId }, resources, volumes: resources } }]
 }
 
+type Offering = Pick<Agent, 'reserved'> & { readonly info: Pick<AgentInfo, 'id' | 'hostname' | keyof Amounts> }
+
 /** A reservation is in use while a task runs whose id begins with one of its labels, as Marathon's do. */
-export function offersOf({ info, reserved }: Agent, allTasks: readonly Task[]): readonly Offer[] {
+export function offersOf({ info, reserved }: Offering, allTasks: readonly Task[]): readonly Offer[] {
   const tasks = allTasks.filter(({ agentId }) => agentId === info.id)
   const uses = ({ id }: Task, { reservation }: JsonObject) =>
     listAt(objectAt(reservation, 'labels'), 'labels').some(label => id.startsWith(`${textAt(label, 'value')}.`))

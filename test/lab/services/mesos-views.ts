@@ -9,6 +9,7 @@ import {
   type Framework,
   healthCheckOf,
   isActive,
+  isOnAgent,
   type MasterIdentity,
   type Status,
   statusesOf,
@@ -39,7 +40,7 @@ const tasksOf = (cluster: Cluster, wanted: (task: Task) => boolean): readonly Ta
   [...cluster.tasks.values()].filter(wanted)
 
 export const tasksOn = (cluster: Cluster, agentId: string): readonly Task[] =>
-  tasksOf(cluster, task => task.agentId === agentId && task.state === 'TASK_RUNNING')
+  tasksOf(cluster, task => task.agentId === agentId && isOnAgent(task))
 
 const noOffers = summed({ cpus: 0, mem: 0 })
 
@@ -128,7 +129,7 @@ export function stateSummary(view: MasterView): JsonObject {
     }),
     frameworks: [...cluster.frameworks.values()].map(framework => {
       const tasks = tasksOf(cluster, ({ frameworkId }) => frameworkId === framework.id)
-      const running = tasks.filter(({ state }) => state === 'TASK_RUNNING')
+      const running = tasks.filter(isOnAgent)
       return {
         ...frameworkCore(framework, running),
         ...counts(tasks),
@@ -162,7 +163,7 @@ export function taskView(task: Task): JsonObject {
 
 function frameworkView(cluster: Cluster, framework: Framework): JsonObject {
   const tasks = tasksOf(cluster, ({ frameworkId }) => frameworkId === framework.id)
-  const running = tasks.filter(({ state }) => state === 'TASK_RUNNING')
+  const running = tasks.filter(isOnAgent)
   return {
     ...frameworkCore(framework, running),
     user: 'root',
@@ -237,7 +238,7 @@ export function roles({ cluster }: MasterView): JsonObject {
   const byRole = Map.groupBy(cluster.frameworks.values(), ({ role }) => role)
   return {
     roles: [...byRole].map(([name, of]) => {
-      const used = summed(sum(tasksOf(cluster, task => task.role === name && task.state === 'TASK_RUNNING')))
+      const used = summed(sum(tasksOf(cluster, task => task.role === name && isOnAgent(task))))
       return {
         name,
         weight: 1,

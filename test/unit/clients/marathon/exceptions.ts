@@ -27,6 +27,7 @@ const exceptions = {
   apply: {
     'no simulated agent has a GPU': ['gpus'],
     'no agent can have an empty attribute': ['constraint IS without a value'],
+    'GROUP_BY without a number stops all launches': ['constraint on the zone and region', 'constraints of each kind'],
     'an id alone is not read as a group': ['group with nulls', 'group, empty'],
   },
   answers: { 'the simulation lists no group twice': ['group with a path of groups'] },

@@ -30,6 +30,7 @@ export const largeOffer: Offer = {
 const agents = {
   offers: [largeOffer, { ...largeOffer, agentId: 'a2', host: 'db-1' }],
   attributes: { a2: { rack: 'r1', '@zone': 'north-1', '@region': 'north' } },
+  region: 'north',
 }
 
 export class SimulatedMarathon {
@@ -37,8 +38,8 @@ export class SimulatedMarathon {
   /** What dcosctl has sent, other than questions. */
   readonly changes: string[] = []
 
-  constructor(settings: MarathonSettings = recordedSettings) {
-    this.state = new MarathonState(nowhere, settings, () => 0)
+  constructor(settings: MarathonSettings = recordedSettings, state = new MarathonState(nowhere, settings, () => 0)) {
+    this.state = state
   }
 
   async call(method: string, path: string, body?: unknown): Promise<{ status: number; answer: Json }> {
