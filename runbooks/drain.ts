@@ -1,5 +1,6 @@
 // Builds the plans that drain agents one at a time and activate them again.
 
+import { formatDuration } from '../src/base/text/durations.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
@@ -30,10 +31,21 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
   readonly reason: string | null
 }
 
-export const listDrainNotes = ({ outages, hasOthers }: DrainAgentsPlanOptions): readonly KeyNote[] => [
+export const listDrainNotes = ({ outages, hasOthers, graceSeconds }: DrainAgentsPlanOptions): readonly KeyNote[] => [
   ...outages.notes,
+  ...noteLongerGraces(outages, graceSeconds),
   ...(hasOthers ? [] : [stopNote('NO OTHER AGENT is active: nothing can start elsewhere.')]),
 ]
+
+/** `--grace` goes to Mesos' drain. Marathon's kill has no such parameter. */
+function noteLongerGraces({ moved }: Outages, maxGraceSeconds: number | null): readonly KeyNote[] {
+  if (maxGraceSeconds === null) return []
+  const slow = moved.flatMap(({ service: { name, graceSeconds = 0 } }) =>
+    graceSeconds > maxGraceSeconds ? `${name} (${formatDuration(graceSeconds)})` : [],
+  )
+  if (slow.length === 0) return []
+  return [stopNote(`An instance that moves before the drain keeps its own grace period: ${slow.join(', ')}.`)]
+}
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPlan['watched']): DcosPlan {
   const { cluster, masters, agents, timeouts } = options

@@ -46,6 +46,8 @@ export interface PollCountdown {
   ask<T>(runPoll: (pollAbortSignal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
   /** Waits until the next poll is due, or for `maxWaitMs` milliseconds if that is sooner. */
   wait(maxWaitMs?: number): Promise<void>
+  /** Makes the time limit longer by this. Several extensions don't add up: the longest holds. */
+  extendBy(seconds: number): void
   secondsLeft(): number
   /** Returns true once the time is up and the minimum number of polls has run. */
   isOver(): boolean
@@ -63,8 +65,9 @@ export function startPollCountdown(
   const pollIntervalMs = Math.max(every, minPauseSeconds) * 1000
   const minPollCount = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pollIntervalMs) + 1)
   let elapsedMs = 0
+  let extraSeconds = 0
   let pollCount = 0
-  const getRemainingMs = (): number => Math.max(0, within * 1000 - elapsedMs)
+  const getRemainingMs = (): number => Math.max(0, (within + extraSeconds) * 1000 - elapsedMs)
 
   return {
     async ask(runPoll) {
@@ -88,6 +91,9 @@ export function startPollCountdown(
       const pauseStartMs = clock.monotonic()
       await sleepUnlessAborted(clock, Math.min(pollIntervalMs, Math.max(maxWaitMs, minPauseSeconds * 1000)), stopSignal)
       elapsedMs += Math.min(pollIntervalMs, clock.monotonic() - pauseStartMs)
+    },
+    extendBy(seconds) {
+      if (within > 0) extraSeconds = Math.max(extraSeconds, seconds)
     },
     secondsLeft: () => Math.round(getRemainingMs() / 1000),
     isOver: () => getRemainingMs() === 0 && pollCount >= minPollCount,

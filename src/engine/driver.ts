@@ -122,7 +122,7 @@ export function createStepContext(
         event: 'said',
         part,
         text,
-        ...(logLevel && { isWarning: true }),
+        ...(logLevel && (logLevel === 'milestone' ? { isMilestone: true } : { isWarning: true })),
         ...(logLevel === 'gap' && { isGap: true }),
       }),
   }

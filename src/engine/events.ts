@@ -143,6 +143,7 @@ export type RunProgressEvent =
       readonly text: Suggestion
       readonly isWarning?: true
       readonly isGap?: true
+      readonly isMilestone?: true
     }
   | {
       readonly event: 'gate-asked'

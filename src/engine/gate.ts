@@ -81,6 +81,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   if (!poll.hasPassed) driver.ports.lookingAt?.(gateId)
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
+  countdown.extendBy(answer.extraSeconds ?? 0)
   poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
   const answeredAtMs = driver.ports.clock.monotonic()
   poll.unknownSince = answer.unknown ? (poll.unknownSince ?? (poll.differences ? answeredAtMs : -Infinity)) : undefined

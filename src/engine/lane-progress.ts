@@ -13,3 +13,8 @@ export function hasLaneBegun({ steps }: Pick<RunState, 'steps'>, { parts }: Lane
 /** Hooks only accompany the work on a node. */
 export const hasLaneWorked = (state: Pick<RunState, 'steps'>, { node, parts }: Lane): boolean =>
   hasLaneBegun(state, { node, parts: parts.filter(part => !('isHook' in part)) })
+
+/** Also true if what the lane had begun was taken back, such as a move of instances. That may have ended tasks. */
+export const wasLaneTouched = (state: Pick<RunState, 'steps'>, lane: Lane): boolean =>
+  hasLaneBegun(state, lane) ||
+  lane.parts.some(part => part.kind === 'during' && (state.steps.get(part.open.id)?.attempt ?? 1) > 1)

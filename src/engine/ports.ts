@@ -48,9 +48,10 @@ export interface StepContext {
   readonly signal: AbortSignal
   /**
    * Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. A `gap` is a
-   * warning that the run's result does not repeat, because a backup's manifest has it.
+   * warning that the run's result does not repeat, because a backup's manifest has it. A `milestone` is no warning, but gets a
+   * line in the output without a terminal.
    */
-  log(message: Suggestion, logLevel?: 'warning' | 'gap'): void
+  log(message: Suggestion, logLevel?: 'warning' | 'gap' | 'milestone'): void
 }
 
 /** The evidence for people. `outcome` is a word for code, if the step can end in several ways. */

@@ -3,6 +3,7 @@
 import type { Action } from './actions.ts'
 import { type Check, getCheckTraits } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
+import { finalBackupStageId } from './final-backup.ts'
 import {
   flattenPart,
   type Gate,
@@ -27,10 +28,16 @@ export const listPlanDifferences = (savedPlan: DcosPlan, freshPlan: DcosPlan): r
   ...listDifferences('the plan: accepted', withoutLosses(savedPlan), withoutLosses(freshPlan)),
   ...sequenceDifferences(
     'the plan',
-    listTopLevelParts(savedPlan),
-    listPartsToCompare(savedPlan, withoutNewMoves(savedPlan, freshPlan)),
+    listTopLevelParts(withoutLoneFinalBackup(savedPlan, freshPlan)),
+    listPartsToCompare(savedPlan, withoutNewMoves(savedPlan, withoutLoneFinalBackup(freshPlan, savedPlan))),
   ),
 ]
+
+/** Whether a plan ends with a backup follows from the tasks that run when it is made. */
+function withoutLoneFinalBackup(plan: DcosPlan, other: DcosPlan): DcosPlan {
+  if (other.stages.some(({ id }) => id === finalBackupStageId)) return plan
+  return { ...plan, stages: plan.stages.filter(({ id }) => id !== finalBackupStageId) }
+}
 
 /** These change nothing in the cluster. */
 const backupsAndTrials: ReadonlySet<Action['do']> = new Set([

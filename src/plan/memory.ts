@@ -9,6 +9,10 @@ const watchedTaskSchema = z.object({
   /** The id of an app or a pod, or the name of a framework. One that starts again gets another id. */
   service: z.string(),
   isApp: flag,
+  /** Of an app: the id of the task that was seen serving. Its replacement may have the same name. */
+  id: z.string().exactOptional(),
+  /** Of an app: dcosctl was about to end this task. */
+  isDue: flag,
   /** Empty for a task that a plan has only counted. */
   node: z.string(),
   holds: z.enum(['volume', 'reservation']).exactOptional(),
@@ -21,6 +25,19 @@ const watchedTaskSchema = z.object({
 })
 export type WatchedTask = Immutable<z.infer<typeof watchedTaskSchema>>
 
+/** What a run has seen of a version that is newer than its plan. */
+const versionTrialSchema = z.object({
+  version: z.string(),
+  /** Its crashes. */
+  onFinished: z.number(),
+  onUntouched: z.number(),
+  /** The longest life of a task that has crashed. */
+  lifeSeconds: z.number(),
+  /** A task on an untouched agent has clearly outlived those. */
+  runsWell: z.boolean(),
+})
+export type VersionTrial = Immutable<z.infer<typeof versionTrialSchema>>
+
 const serviceRecordSchema = z.object({
   name: z.string(),
   /** The fewest instances that have served, and of how many. */
@@ -28,11 +45,17 @@ const serviceRecordSchema = z.object({
   /** The run has taken more than it can spare; and when that was last so. */
   isOut: z.boolean().exactOptional(),
   outUntil: z.number().exactOptional(),
-  /** Of an app that was stable: its last crashes, and how many there were on finished and on untouched agents. */
+  /** Its last crashes, so that none is counted twice. */
   crashedAt: z.number().exactOptional(),
   lastCrashes: z.array(z.string()).exactOptional(),
+  /** Each crash is in one of these counts, or in `trial`. First those of versions that have run well before. */
   onFinished: z.number().exactOptional(),
   onUntouched: z.number().exactOptional(),
+  /** Those for which a deployment may be to blame. */
+  inDoubt: z.number().exactOptional(),
+  /** Those that say nothing about the run, such as on an agent that it is working on. */
+  unrelated: z.number().exactOptional(),
+  trial: versionTrialSchema.exactOptional(),
 })
 export type ServiceRecord = Immutable<z.infer<typeof serviceRecordSchema>>
 
@@ -49,6 +72,8 @@ export const memoryChangesSchema = z.object({
   apps: changesOf(presenceSchema),
   /** Only those that have lacked instances, or crashed. */
   services: changesOf(serviceRecordSchema),
+  /** Whether an app's readiness checks can be asked, where the plan could not tell. */
+  askable: changesOf(z.boolean()),
   /** The services that have served on each canary during the soak. */
   soaked: changesOf(z.array(z.string())),
   /** Metronome's jobs. */
@@ -75,6 +100,7 @@ export const copyMemory = (memory?: RunMemory): RunMemory => ({
   tasks: new Map(memory?.tasks),
   apps: new Map(memory?.apps),
   services: new Map(memory?.services),
+  askable: new Map(memory?.askable),
   soaked: new Map(memory?.soaked),
   jobs: new Map(memory?.jobs),
   metronome: new Map(memory?.metronome),

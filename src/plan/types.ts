@@ -231,6 +231,10 @@ export const watchedAtStartSchema = z.strictObject({
       volumes: z.array(z.string()).exactOptional(),
       /** Its version, if it is whole and has not crashed lately. */
       stableVersion: z.string().exactOptional(),
+      /** Its version otherwise, and whether it has crashed lately. */
+      unstable: z.strictObject({ version: z.string(), hasCrashed: z.boolean() }).exactOptional(),
+      /** Whether a running instance has passed its readiness checks, so that the run can ask them of replacements. */
+      isAskable: z.boolean().exactOptional(),
     }),
   ),
   frameworks: z.record(z.string(), z.enum(['must-return', 'may-end'])),
@@ -355,6 +359,8 @@ const verdictFieldsSchema = z.object({
   onlyWarns: z.literal(true).exactOptional(),
   /** Set if it fails only for everyday work that has just begun, and that a gate simply waits for. */
   isRoutine: z.literal(true).exactOptional(),
+  /** Set if it waits for something that is allowed to take this long. The gate's time limit is longer by that. */
+  extraSeconds: z.number().exactOptional(),
   /** Set if waiting can't help, so that the run pauses at once. */
   isFinal: z.literal(true).exactOptional(),
   /** Set if the lane's node takes no work, and so proves nothing as a canary. */

@@ -88,6 +88,7 @@ checks: { limits: { disk-space: 0 } } # the nodes share this machine's disk
 upgrade:
   scriptUrl: ${bootstrapUrl}${upgradeScriptPath(version, upgradeTarget(version))}
   agents: { atMost: 2, canaries: 1, soak: 1s }
+  readyAfter: { /: 1s } # the lab's apps serve at once
 patience:
   cluster: { within: 60s, every: 1s, steady: 0s }
   master: { within: 20s, every: 1s, steady: 0s }

@@ -70,6 +70,7 @@ const modules = [
   'src/backup/extract/',
   'src/operations/apps/',
   'src/operations/restore/',
+  'src/operations/capacity/',
   'src/operations/upgrade/',
   'src/operations/init/',
   'src/operations/nodes/',

@@ -27,6 +27,7 @@ import { diagnoseEtcdScript } from '../../src/cluster/dcos/programs.ts'
 import { zookeeperTransactionsDir } from '../../src/cluster/dcos/service-data.ts'
 import { agentElectionScript, masterElectionScript } from '../../src/cluster/discovery/election-survey.ts'
 import { masterWorkDirScript } from '../../src/cluster/discovery/mesos-data.ts'
+import { askReadinessScript } from '../../src/cluster/discovery/readiness.ts'
 import { diagnoseRejectedAgentScript } from '../../src/cluster/host/agent-refusal.ts'
 import { inspectBootScript } from '../../src/cluster/host/boot-facts.ts'
 import { machineScript } from '../../src/cluster/host/machine-state.ts'
@@ -239,6 +240,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   if (script === hostProbesScript) return said(answerProbes(cluster, node, options.args ?? []))
   if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
   if (script === nodeInventoryScript) return said(node.inventory.join('\n'))
+  if (script === askReadinessScript) return said(askReadiness(cluster, options.args ?? []))
   if (script === iamMembersScript) return { ...said(node.iamMembers ?? ''), exit: node.iamMembers ? 0 : 7 }
   if (script === diagnoseEtcdScript) return { ...node.etcd, stderr: '' }
   if (script === detectOptionalMasterComponentsScript) return said(hasOf(node))
@@ -435,8 +437,14 @@ async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest):
   if (service === 'marathon' && request.path === '/ping') return { status: 200, headers: {}, body: Buffer.from('pong') }
   if (service === 'marathon' && (request.method ?? 'GET') !== 'GET') return changeInMarathon(cluster, request)
   const known = service === 'marathon' ? marathon(cluster) : exhibitor(cluster)
-  const body = known[request.path.replace(/^\/v2\/apps\?embed=apps\.counts.*/, '/v2/apps')]
+  const body = known[request.path.replace(/^\/v2\/apps\?embed=apps\.(counts|tasks).*/, '/v2/apps')]
   return body === undefined ? { status: 404, headers: {}, body: Buffer.from('not found') } : json(body)
+}
+
+/** The arguments are pairs of a time limit and a URL. */
+function askReadiness({ marathon }: FakeCluster, args: readonly string[]): string {
+  const urls = args.filter((_, index) => index % 2 === 1)
+  return urls.map((url, number) => `${number} ${marathon.answerReadiness?.(url) ?? '000'}\n`).join('')
 }
 
 /** A kill starts nothing first, and passes over pods (mesosphere/marathon TasksResource and QueueResource). */

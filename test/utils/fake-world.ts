@@ -109,6 +109,8 @@ export interface FakeCluster {
     onKill?(taskIds: readonly string[]): void
     /** Returns whether an instance of the app waits in the queue. */
     resetDelay?(appId: string): boolean
+    /** Returns the HTTP status with which a task answers, if anything listens there. */
+    answerReadiness?(url: string): number | undefined
     /** In the root group, as written. */
     definitions: JsonObject[]
     deployments: {

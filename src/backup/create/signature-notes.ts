@@ -8,7 +8,8 @@ import { parseSigner } from '../../store/signed.ts'
 
 export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
   const signingKeyNote = await signatureNote(ctx)
-  return signingKeyNote === undefined ? plan : addNotes(plan, [signingKeyNote])
+  const isNeedless = signingKeyNote === undefined || plan.notes.some(({ text }) => text === signingKeyNote)
+  return isNeedless ? plan : addNotes(plan, [signingKeyNote])
 }
 
 /** Returns the plan's note about the signing key, or undefined if none is needed. */

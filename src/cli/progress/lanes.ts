@@ -1,7 +1,7 @@
 // Builds the progress display of a node-by-node (`rolling`) part: totals, then a row per active or failed node.
 
 import { formatRoughDuration } from '../../base/text/durations.ts'
-import { hasLaneBegun } from '../../engine/lane-progress.ts'
+import { wasLaneTouched } from '../../engine/lane-progress.ts'
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer } from './durations.ts'
@@ -113,7 +113,7 @@ function laneRow(
   if (lane.is === 'stopped') {
     // The error that is printed below the screen gives this node's reason.
     if (getPauseOrFailureReason(tracker.state)?.part === lane.stop.part) {
-      const outcome = hasLaneBegun(tracker.state, { node, parts }) ? 'has failed' : 'was not touched'
+      const outcome = wasLaneTouched(tracker.state, { node, parts }) ? 'has failed' : 'was not touched'
       return { mark: 'stopped', lines: [`${paddedName}  ${outcome}`], rows: [] }
     }
     const gateObservation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined

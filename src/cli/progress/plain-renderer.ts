@@ -5,7 +5,7 @@ import { formatDuration } from '../../base/text/durations.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
-import { hasLaneBegun } from '../../engine/lane-progress.ts'
+import { wasLaneTouched } from '../../engine/lane-progress.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
@@ -101,7 +101,7 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
         if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
         const title = labels.get(event.stop.part)?.title
         const lane = findRolling(event.rolling)?.lanes.find(({ node }) => node === event.node)
-        return lane && !hasLaneBegun(tracker.state, lane)
+        return lane && !wasLaneTouched(tracker.state, lane)
           ? [`! ${event.node} was not touched: "${title}" did not pass`]
           : [`! ${event.node} has failed at "${title}"`]
       }
@@ -115,6 +115,8 @@ function createOutline(tracker: ProgressTracker, startedMs: number): (event: Tim
         return describeEndedStages(eventMs)
       case 'waiting':
         return explainNarrowRollout(event.part, event.text)
+      case 'said':
+        return event.isMilestone ? [`. ${eventNodeName ? `${eventNodeName}: ` : ''}${event.text}`] : []
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':

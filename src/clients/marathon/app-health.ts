@@ -1,6 +1,7 @@
 // Asks Marathon how many instances of each app and pod it wants, and how many of them are healthy.
 import { z } from 'zod'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
+import { type AppChecks, readAppChecks } from './app-checks.ts'
 import { fetchPodStatuses } from './pods.ts'
 
 const appSchema = z.looseObject({
@@ -11,6 +12,7 @@ const appSchema = z.looseObject({
   tasksUnhealthy: z.number().default(0),
   healthChecks: z.array(z.unknown()).default([]),
   labels: z.record(z.string(), z.string()).default({}),
+  versionInfo: z.object({ lastConfigChangeAt: z.string().optional() }).optional(),
   lastTaskFailure: z
     .object({
       taskId: z.string().default(''),
@@ -29,6 +31,7 @@ export interface AppHealth {
   readonly instances: number
   readonly healthy: number
   readonly definition: object
+  readonly checks: AppChecks
   /** A pod has none. */
   readonly app?: App
 }
@@ -48,6 +51,7 @@ export async function fetchAppHealth(marathon: HttpService): Promise<readonly Ap
       instances: app.instances,
       healthy: app.healthChecks.length > 0 ? app.tasksHealthy : app.tasksRunning - app.tasksUnhealthy,
       definition: app,
+      checks: readAppChecks(app),
       app,
     })),
     ...pods.map(({ id, desiredCount, runningCount, unhealthy, definition }) => ({
@@ -55,6 +59,7 @@ export async function fetchAppHealth(marathon: HttpService): Promise<readonly Ap
       instances: desiredCount,
       healthy: runningCount - unhealthy,
       definition,
+      checks: readAppChecks(definition),
     })),
   ]
 }

@@ -30,6 +30,8 @@ export interface LaunchQueueEntry {
   readonly waits: 'for-offers' | 'after-failures'
   /** Why Marathon declined the offers that came closest, such as `InsufficientCpus`. */
   readonly offerDeclineReason?: string
+  /** Why it declined the last offer of each agent. */
+  readonly offerDeclineReasons: readonly string[]
 }
 
 /** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedResponseError */
@@ -39,13 +41,15 @@ export async function fetchLaunchQueue(marathon: HttpService): Promise<readonly 
     const appOrPod = app ?? pod
     if (!appOrPod) return []
     const waitReason = delay.overdue ? 'for-offers' : 'after-failures'
-    const closestRejection = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
+    const rejections = processedOffersSummary?.rejectSummaryLastOffers.filter(({ declined }) => declined > 0) ?? []
+    const closestRejection = rejections.at(-1)
     return [
       {
         appId: appOrPod.id,
         since: since === undefined ? undefined : new Date(since),
         waits: waitReason,
         ...(closestRejection && { offerDeclineReason: closestRejection.reason }),
+        offerDeclineReasons: rejections.map(({ reason }) => reason),
       },
     ]
   })

@@ -73,6 +73,8 @@ export interface TaskWithResources {
   readonly outcome: TaskOutcome
   /** It runs, and passes its health check and its `COMMAND` check, if it has them. */
   readonly isServing: boolean
+  /** It was told to end, and still runs. */
+  readonly isEnding: boolean
   readonly holds: 'volume' | 'reservation' | undefined
   /** Its volume is that of its executor, which the other tasks of its pod share. */
   readonly sharesVolume: boolean
@@ -153,6 +155,7 @@ export async function fetchTasksWithResources(master: HttpService): Promise<read
       // An agent that is shut down leaves tasks without a last state.
       outcome: isCompleted && outcome === 'running' ? 'lost' : outcome,
       isServing: !isCompleted && task.state === 'TASK_RUNNING' && healthy && isReady,
+      isEnding: !isCompleted && task.state === 'TASK_KILLING',
       holds: sharesVolume || hasVolume(task) ? 'volume' : hasReservation ? 'reservation' : undefined,
       sharesVolume,
       startedAt: task.statuses[0]?.timestamp ?? 0,

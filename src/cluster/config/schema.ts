@@ -284,6 +284,15 @@ export const clusterFileSchema = z.strictObject({
       ignoredGroups: z
         .array(z.string().regex(/^(\/[a-z\d]([a-z\d.-]*[a-z\d])?)+$/, 'is not the id of a group, such as /preview'))
         .optional(),
+      /** By the id of an app or a group: how long a replacement must run before it counts, if its app has no check. */
+      readyAfter: z
+        .record(
+          z
+            .string()
+            .regex(/^\/$|^(\/[a-z\d]([a-z\d.-]*[a-z\d])?)+$/, 'is not the id of an app or a group, such as /shop'),
+          waitSchema,
+        )
+        .optional(),
     })
     .prefault({}),
   apps: z

@@ -4,12 +4,13 @@ import { z } from 'zod'
 import type { AppHealth } from '../../clients/marathon/app-health.ts'
 import type { TaskWithResources } from '../../clients/mesos/task-resources.ts'
 import type { Instance, Service } from '../../plan/facts/services.ts'
+import type { Doubt } from '../../plan/facts/serving.ts'
 import { getServiceKey, isJob, type SeenTask } from '../../plan/facts/task-ledger.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { normalizeServiceName } from '../dcos/service-name.ts'
 import type { LedgerSettings } from './ledger-settings.ts'
 
-interface ListedTask {
+export interface ListedTask {
   readonly task: TaskWithResources
   readonly seen: SeenTask
 }
@@ -17,8 +18,8 @@ interface ListedTask {
 interface Facts {
   readonly listed: readonly ListedTask[]
   readonly apps: readonly AppHealth[]
-  /** The names of the tasks that serve, if their agents are connected. */
-  readonly serving: ReadonlySet<string>
+  /** Why tasks that run don't serve, by their names. The others do, if their agents are connected. */
+  readonly doubts: ReadonlyMap<string, Doubt>
   readonly absentNodes: ReadonlySet<NodeName>
   readonly drainedNodes: ReadonlySet<NodeName>
 }
@@ -76,6 +77,8 @@ function buildApp(app: AppHealth, tasks: readonly ListedTask[], facts: Facts, se
     minimumHealthCapacity: (fields?.upgradeStrategy ?? fields?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1,
     isIgnored: settings.isIgnored(app.id),
     isBatch: false,
+    graceSeconds: app.checks.graceSeconds,
+    ...(!app.checks.hasHealthCheck && { readyAfterSeconds: settings.getReadyAfterSeconds(app.id) }),
     definition: app.definition,
     ...(version && { version }),
   }
@@ -109,9 +112,10 @@ function buildFramework(
 function countInstances(
   tasks: readonly ListedTask[],
   getInstanceKey: (task: ListedTask) => string,
-  { serving, absentNodes, drainedNodes }: Facts,
-): Pick<Service, 'instances' | 'servingCount' | 'unsettledAt'> {
+  { doubts, absentNodes, drainedNodes }: Facts,
+): Pick<Service, 'instances' | 'servingCount' | 'startingCount' | 'unsettledAt'> {
   const running = tasks.filter(({ task }) => task.outcome === 'running')
+  const serving = new Set(running.map(({ seen }) => seen.name).filter(name => !doubts.has(name)))
   const instances = [...Map.groupBy(running, getInstanceKey).values()].flatMap(own =>
     own.slice(0, 1).map(
       ({ seen: { id, node } }): Instance => ({
@@ -124,6 +128,8 @@ function countInstances(
     ),
   )
   const serves = ({ mayServe, names }: Instance): boolean => mayServe && names.every(name => serving.has(name))
+  const isStarting = ({ mayServe, names }: Instance): boolean =>
+    mayServe && names.some(name => doubts.get(name) === 'young' || doubts.get(name) === 'not-ready')
   // A framework's next task has another id, and the same name.
   const replaced = new Set(
     running.flatMap(({ task, seen }) => (!seen.isApp && serving.has(seen.name) ? task.name : [])),
@@ -137,6 +143,7 @@ function countInstances(
   return {
     instances,
     servingCount: instances.filter(serves).length,
+    startingCount: instances.filter(isStarting).length,
     unsettledAt: unsettled.reduce((latest, each) => Math.max(latest, getTime(each)), 0),
   }
 }

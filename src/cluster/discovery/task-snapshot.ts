@@ -1,21 +1,32 @@
 // Asks Mesos and Marathon which tasks serve, and of which services they are.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { HttpService } from '../../clients/http/service.ts'
 import { type AppHealth, fetchAppHealth } from '../../clients/marathon/app-health.ts'
+import { fetchLaunchQueue, type LaunchQueueEntry } from '../../clients/marathon/queue.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosAgent } from '../../clients/mesos/agents.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { fetchTasksWithResources, type TaskWithResources } from '../../clients/mesos/task-resources.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { Service } from '../../plan/facts/services.ts'
-import { crashMemorySeconds, type SeenTask, steadySeconds, type TaskSnapshot } from '../../plan/facts/task-ledger.ts'
+import type { Doubt } from '../../plan/facts/serving.ts'
+import {
+  crashMemorySeconds,
+  getServiceKey,
+  type SeenTask,
+  steadySeconds,
+  type TaskSnapshot,
+} from '../../plan/facts/task-ledger.ts'
 import { getTaskOutcome, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { nameFrameworkTask, type RunMemory } from '../../plan/memory.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildServices } from './build-services.ts'
 import { getLedgerSettings } from './ledger-settings.ts'
 import { findMarathonLeader } from './marathon.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
+import { fetchDoubts, type RunKnowledge } from './serving-evidence.ts'
 
 type IdentifiedTask = { readonly id: string; readonly framework: { readonly name: string } }
 
@@ -34,47 +45,59 @@ export interface ClusterSnapshot extends TaskSnapshot {
   readonly cutOff: ReadonlySet<string>
   /** By `getServiceKey`. */
   readonly services: ReadonlyMap<string, Service>
+  /** Why instances that run don't serve, by their names. */
+  readonly doubts: ReadonlyMap<string, Doubt>
+  /** Marathon's launch queue. Empty unless an app lacks a task of the ledger. */
+  readonly queue: readonly LaunchQueueEntry[]
+  /** The agents that get no tasks. */
+  readonly drainedNodes: ReadonlySet<NodeName>
 }
 
-/** @param watched the tasks of the ledger */
-export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory['tasks']): Promise<ClusterSnapshot> {
-  const [mesosTasks, { agents }, { apps, marathonVersion }] = await Promise.all([
+export async function fetchTaskSnapshot(ctx: ClusterContext, run?: RunKnowledge): Promise<ClusterSnapshot> {
+  const [mesosTasks, { agents }, { apps, leader }] = await Promise.all([
     getMesosLeaderClient(ctx).then(fetchTasksWithResources),
     fetchAgents(ctx),
-    findMarathonLeader(ctx).then(async ({ marathon, info }) => ({
-      apps: await fetchAppHealth(marathon),
-      marathonVersion: info.version,
-    })),
+    findMarathonLeader(ctx).then(async leader => ({ leader, apps: await fetchAppHealth(leader.marathon) })),
   ])
+  const watched = run?.memory.tasks ?? new Map()
+
   const nodeById = new Map(agents.map(agent => [agent.id, getAgentName(ctx, agent)]))
   const toSeenTask = (task: TaskWithResources): SeenTask => {
     const { id, agentId, outcome, isServing, holds, startedAt, changedAt } = task
     const node = nodeById.get(agentId) ?? agentId
     const pod = task.sharesVolume && !isOfMarathon(task) && { name: `pod ${task.executorId} of ${task.framework.name}` }
     const identity = { ...identifyTask(task), ...pod, id }
-    return { ...identity, node, outcome, isServing, startedAt, changedAt, ...(holds && { holds }) }
+    const flags = { ...(holds && { holds }), ...(task.isEnding && { isEnding: true as const }) }
+    return { ...identity, node, outcome, isServing, startedAt, changedAt, ...flags }
   }
   const listed = mesosTasks.map(task => ({ task, seen: toSeenTask(task) }))
   const seen = listed.map(({ seen }) => seen)
   const running = seen.filter(({ outcome }) => outcome === 'running')
+
+  // The tasks of a pod have one name, and serve only together.
+  const doubtsById = await fetchDoubts(ctx, { listed, apps, leader }, run)
+  const doubts = new Map<string, Doubt>()
+  for (const { id, name } of running) {
+    const doubt = doubtsById.get(id)
+    if (doubt) doubts.set(name, doubt)
+  }
+  const serving = new Set(running.map(({ name }) => name).filter(name => !doubts.has(name)))
+
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
   const absentNodes = new Set(
     agents.flatMap(agent => (agent.standing === 'not active' ? getAgentName(ctx, agent) : [])),
   )
   for (const agent of agents) if (agent.standing !== 'not active') absentNodes.delete(getAgentName(ctx, agent))
-  const serving = listServing(running, apps)
   const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
+
   const now = Date.now() / 1000
   const listedIds = new Set(mesosTasks.map(({ id }) => id))
-  const forgotten = [
-    ...listForgottenJobs(watched ?? new Map(), seen),
-    ...listEarlierReplicas(running, apps, listedIds, now),
-  ]
+  const forgotten = [...listForgottenJobs(watched, seen), ...listEarlierReplicas(running, apps, listedIds, now)]
   const drainedNodes = new Set(agents.filter(isAgentDeactivated).map(agent => getAgentName(ctx, agent)))
-  const settings = getLedgerSettings(ctx.file)
+  const services = buildServices({ listed, apps, doubts, absentNodes, drainedNodes }, getLedgerSettings(ctx.file))
   return {
     now,
-    marathonVersion,
+    marathonVersion: leader.info.version,
     instancesByApp: new Map(apps.map(({ id, instances }) => [id, instances])),
     tasks: [
       ...seen.map(task => ({ ...task, isServing: task.isServing && serving.has(task.name) && !cutOff.has(task.name) })),
@@ -82,22 +105,23 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, watched?: RunMemory
       ...listForgottenFailures(apps, listedIds),
     ],
     cutOff,
-    services: buildServices({ listed, apps, serving, absentNodes, drainedNodes }, settings),
+    services,
+    doubts,
+    queue: await fetchQueueIfLacking(leader.marathon, services, watched),
+    drainedNodes,
   }
 }
 
-/** Only Marathon knows the results of its own kinds of health checks. It gives a count, so the newest tasks lack one. */
-function listServing(running: readonly SeenTask[], apps: readonly AppHealth[]): ReadonlySet<string> {
-  const unready = new Set(running.flatMap(({ name, isServing }) => (isServing ? [] : name)))
-  const healthyLeft = new Map(apps.map(({ id, healthy }) => [id, healthy]))
-  const serving = new Set<string>()
-  for (const { name, service, isApp } of running.toSorted((a, b) => a.startedAt - b.startedAt)) {
-    const left = isApp ? (healthyLeft.get(service) ?? 0) : 1
-    if (unready.has(name) || serving.has(name) || left <= 0) continue
-    serving.add(name)
-    if (isApp) healthyLeft.set(service, left - 1)
-  }
-  return serving
+/** The reasons only explain a wait, so the snapshot does without them if the queue can't be read. */
+async function fetchQueueIfLacking(
+  marathon: HttpService,
+  services: ClusterSnapshot['services'],
+  watched: RunMemory['tasks'],
+): Promise<readonly LaunchQueueEntry[]> {
+  const isLacking = Map.groupBy(watched.values(), getServiceKey)
+    .entries()
+    .some(([key, tasks]) => tasks[0]?.isApp && tasks.length > (services.get(key)?.instances.length ?? 0))
+  return isLacking ? fetchLaunchQueue(marathon).catch(() => []) : []
 }
 
 interface ForgottenTask extends Required<Pick<SeenTask, 'node' | 'holds'>> {

@@ -2,6 +2,7 @@
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { fetchAppHealth } from '../../clients/marathon/app-health.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
@@ -12,6 +13,7 @@ import { sanitizeServiceName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
+import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgentStatus, fetchAgents, findAgentOnMachine, getAgentName } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
@@ -112,13 +114,14 @@ async function describeRemainingDrain(
   ctx: ClusterContext,
   node: NodeName,
   agentTasks: readonly MesosTask[],
-): Promise<{ readonly saw: string; readonly remedy: Suggestion }> {
+): Promise<{ readonly saw: string; readonly remedy: Suggestion; readonly extraSeconds?: number }> {
   const formatTaskOwners = (tasks: readonly MesosTask[]) =>
     formatShortList([...new Set(tasks.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
   const runningTasks = agentTasks.filter(({ hasEnded }) => !hasEnded)
   if (runningTasks.length > 0)
     return {
       saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${formatTaskOwners(runningTasks)}`,
+      ...(await findLongestGrace(ctx, runningTasks)),
       remedy: suggest`see why they don't end; if they hang, kill their processes and their executors on ${node}:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
   const absentFramework = agentTasks.find(({ framework }) => !framework.connected)?.framework
@@ -133,4 +136,15 @@ async function describeRemainingDrain(
     saw: `no task is left on ${node}, but Mesos still calls it draining`,
     remedy: suggest`restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart ${`${dcosUnits.agent}*`}`,
   }
+}
+
+/** A drain gives each task its own grace period. While Marathon has no leader, a later poll finds that. */
+async function findLongestGrace(ctx: ClusterContext, tasks: readonly MesosTask[]): Promise<{ extraSeconds?: number }> {
+  const appIds = new Set(tasks.flatMap(({ id }) => parseMarathonTaskId(id)?.app ?? []))
+  if (appIds.size === 0) return {}
+  const apps = await findMarathonLeader(ctx)
+    .then(({ marathon }) => fetchAppHealth(marathon))
+    .catch(() => [])
+  const extraSeconds = Math.max(0, ...apps.filter(({ id }) => appIds.has(id)).map(({ checks }) => checks.graceSeconds))
+  return extraSeconds > 0 ? { extraSeconds } : {}
 }

@@ -80,8 +80,10 @@ export function mergeFailures(verdicts: readonly CheckVerdict[], wanted: string)
   const failures = verdicts.filter(({ well }) => !well)
   if (failures.length === 0) return undefined
   const remedy = failures.find(failure => failure.remedy)?.remedy
+  const extraSeconds = failures.reduce((longest, failure) => Math.max(longest, failure.extraSeconds ?? 0), 0)
   return {
     well: false,
+    ...(extraSeconds > 0 && { extraSeconds }),
     ...(failures.every(({ unknown }) => unknown) && { unknown: true }),
     saw: [...new Set(failures.map(({ saw }) => saw))].join('; '),
     wanted,

@@ -20,11 +20,11 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { discoverRolloutSettings, discoverServices, type FirstLook } from '../../cluster/discovery/rollout-settings.ts'
 import { fetchVolumes } from '../../cluster/discovery/volumes.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { planOutages } from '../../plan/facts/outages.ts'
+import { fetchRoom } from '../capacity/find-room.ts'
+import { discoverOutages } from '../capacity/plan-outages.ts'
 import { addVolumeNotes, decideKeptVolumes } from '../restore/volumes/decide.ts'
 import { findKeptVolumes } from '../restore/volumes/survey.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
-import { fetchRoom } from './find-room.ts'
 
 export interface DrainFlags {
   readonly names: readonly string[]
@@ -61,12 +61,13 @@ export async function discoverDrainOptions(
   const [look, findShortages] = await Promise.all([discoverServices(ctx), fetchRoom(ctx)])
   const nodes = chosenAgents.map(({ name }) => name)
   const question = { nodes, ends: () => true, stayDown: true, findShortages, accepts: accept }
+  const outages = await discoverOutages(ctx, look, { ...question, restartsSingleApps: true })
   return {
-    look,
+    look: outages.look,
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosenAgents,
-    outages: planOutages(look, look.now, { ...question, restartsSingleApps: true }),
+    outages,
     hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
     graceSeconds,
     reason: reason ?? null,

@@ -27,6 +27,7 @@ import type { NodeService } from '../../plan/actions/node.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type Risk, riskNote } from '../../plan/risks.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { addFinalBackup } from '../upgrade/final-backup.ts'
 import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from '../upgrade/task-loss.ts'
 import { type NodeSelection, resolveNodeSelection } from './choose-nodes.ts'
@@ -78,7 +79,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, flags)
   const mastersWithLeads = chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
-    ...(await discoverRolloutSettings(ctx, agents)),
+    ...(await discoverRolloutSettings(ctx, agents, { look: taskLossPlan.look })),
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(ctx, mastersWithLeads),
@@ -92,7 +93,8 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
     accepted: taskLossPlan.accepted,
     tasks: taskLossPlan.tasks,
   })
-  const withRisks = { ...plan, notes: [...plan.notes, ...risks.map(riskNote)] }
+  const wholePlan = taskLossPlan.look ? await addFinalBackup(ctx, plan) : plan
+  const withRisks = { ...wholePlan, notes: [...wholePlan.notes, ...risks.map(riskNote)] }
   return addTimeEstimates(flags.agents ? await addSkippedAgentsNote(ctx, withRisks) : withRisks)
 }
 

@@ -1,4 +1,4 @@
-// The steps that an upgrade adds to its first backup: a second one, and copies of both.
+// The steps that a rollout adds to its first backup: later ones, and copies of all.
 import { randomBytes } from 'node:crypto'
 import {
   type BackupCopyResult,
@@ -23,6 +23,7 @@ import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { createRunName } from '../../engine/runs.ts'
 import type { ActionOf } from '../../plan/actions.ts'
+import { haveTasksEnded } from '../../plan/final-backup.ts'
 import { type ActionData, listActions, type PartId } from '../../plan/types.ts'
 import { runNameSchema } from '../../plan/values.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
@@ -42,6 +43,9 @@ export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
   },
 
   async perform(action, ctx, stepContext) {
+    const memory = stepContext.getRunInfo?.().memory
+    if (action.isFinal && memory && !haveTasksEnded(memory)) return 'no task has ended, so none is needed'
+
     const storeContexts = listTargetStores(ctx, action, stepContext)
     const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {

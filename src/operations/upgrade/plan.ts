@@ -29,6 +29,7 @@ import { addNotes, addReportNote } from '../../plan/notes.ts'
 import { type Risk, riskNote } from '../../plan/risks.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
 import { findBundleToServe, findPreparedScript } from './bundle/plan-finish.ts'
+import { addFinalBackup } from './final-backup.ts'
 import { assertScriptIsNamed, fetchUpgradeScript, findUpgradeScript, type ScriptFlags } from './find-script.ts'
 import { checkUpgradePath } from './risks.ts'
 import { addSkippedAgentsNote } from './skipped-agents.ts'
@@ -54,10 +55,10 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags): Pr
   const agentsToStop = facts.agents.filter(({ version }) => !isTargetVersion(version))
   const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags)
   const [settings, skipped] = await Promise.all([
-    discoverRolloutSettings(ctx, facts.agents),
+    discoverRolloutSettings(ctx, facts.agents, { look: taskLossPlan.look }),
     findAgentsInMaintenance(ctx),
   ])
-  const basePlan = buildUpgradePlan(facts, {
+  const upgradePlan = buildUpgradePlan(facts, {
     ...settings,
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: clusterFile.encryption ?? 'none' }),
@@ -70,6 +71,7 @@ export async function planUpgrade(base: ClusterContext, flags: UpgradeFlags): Pr
     unreachable: await findUnreachableIds(ctx),
     ...(await findBundleToServe(ctx, facts, script)),
   })
+  const basePlan = taskLossPlan.look ? await addFinalBackup(ctx, upgradePlan) : upgradePlan
   const wayBackNotes =
     hasTwoVersions(facts.masters) && facts.agents.every(({ version }) => version !== script.to)
       ? [buildEarlierBackupNote(script.from, await findBackupOfVersion(ctx, script.from))]

@@ -7,11 +7,11 @@ import { fetchTasksFromMaster } from '../../clients/mesos/task-records.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findEndingTasks, isKept, listEndingTasks } from '../../cluster/discovery/ending-tasks.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import { discoverServices } from '../../cluster/discovery/rollout-settings.ts'
+import { discoverServices, type FirstLook } from '../../cluster/discovery/rollout-settings.ts'
 import type { ConsentFlags } from '../../plan/consent.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AgentFacts } from '../../plan/facts/facts.ts'
-import { type Outages, planOutages, toTolerance } from '../../plan/facts/outages.ts'
+import { type Outages, toTolerance } from '../../plan/facts/outages.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import {
   describeTasks,
@@ -25,6 +25,7 @@ import {
 import { type KeyNote, listNote } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
 import { type AcceptedRisk, listChecks, type NodeName } from '../../plan/types.ts'
+import { discoverOutages } from '../capacity/plan-outages.ts'
 
 export interface TaskLossFlags extends ConsentFlags {
   /** The plan that is made again. It accepts the tasks that it named, and the gates ask about others. */
@@ -38,11 +39,18 @@ interface Restarts {
   readonly isHung?: true
 }
 
+interface TaskLossPlan {
+  readonly tasks: TaskFacts
+  readonly accepted: readonly AcceptedRisk[]
+  /** Set if tasks end. */
+  readonly look: FirstLook | undefined
+}
+
 export async function planTaskLoss(
   ctx: ClusterContext,
   { stopped: agentsToStop, reinstalls, isHung }: Restarts,
   flags: TaskLossFlags,
-): Promise<{ readonly tasks: TaskFacts; readonly accepted: readonly AcceptedRisk[] }> {
+): Promise<TaskLossPlan> {
   const allTasks = await fetchTasksFromMaster(await getMesosLeaderClient(ctx))
   const runningTasksByAgent = Map.groupBy(
     allTasks.filter(task => isKept(ctx.file, task)),
@@ -63,7 +71,7 @@ export async function planTaskLoss(
   const ending = endingTasksPerAgent.flat()
   const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : acceptAll(ending, flags)
-  const { notes, tolerance } = await planServiceOutages(ctx, isHung ? [] : ending, flags)
+  const { notes, tolerance, look } = await planServiceOutages(ctx, isHung ? [] : ending, flags)
   const doubt =
     unasked.length > 0 && `may end on ${formatShortList(unasked.sort(compareNamesNaturally))}, which could not be asked`
   const taskNotes =
@@ -71,6 +79,7 @@ export async function planTaskLoss(
   return {
     tasks: { idsByAgent, ending, unasked, notes: [...taskNotes, ...notes], tolerance, ...acceptance },
     accepted: risks,
+    look,
   }
 }
 
@@ -93,12 +102,11 @@ async function planServiceOutages(
   ctx: ClusterContext,
   ending: readonly EndingTask[],
   { accept = [], accepted = [] }: TaskLossFlags,
-): Promise<Pick<Outages, 'notes' | 'tolerance'>> {
+): Promise<Pick<Outages, 'notes' | 'tolerance'> & { readonly look?: FirstLook }> {
   const accepts = [...accept, ...accepted.map(({ what }) => what)]
   if (ending.length === 0) return { notes: [], tolerance: toTolerance(accepts) }
-  const look = await discoverServices(ctx)
   const endingIds = new Set(ending.map(({ task }) => task.id))
-  return planOutages(look, look.now, {
+  return discoverOutages(ctx, await discoverServices(ctx), {
     nodes: [...new Set(ending.map(({ node }) => node))],
     ends: ({ taskId }) => endingIds.has(taskId),
     findShortages: 'a restart moves no instance',

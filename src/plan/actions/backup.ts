@@ -122,8 +122,14 @@ export const backupActionSchemas = [
     ],
   }),
   /** Takes another backup, whose name and source nodes are chosen when the step runs. */
-  declareAction('take-second-backup', { store: singleLineSchema, encryption }).withTraits({
+  declareAction('take-second-backup', {
+    store: singleLineSchema,
+    encryption,
+    /** It ends a rollout, and is taken only if tasks have ended. */
+    isFinal: z.literal(true).exactOptional(),
+  }).withTraits({
     describe: action => [
+      ...(action.isFinal ? ['only if tasks have ended, whose replacements no earlier backup knows'] : []),
       describeEncryption(action.encryption),
       detail('what `dcosctl backup` takes; its sources are chosen then'),
     ],

@@ -57,6 +57,8 @@ export const toleranceSchema = z.strictObject({
   named: serviceNames.exactOptional(),
   /** With a bare `app-outage` or `task-loss`. */
   covered: serviceNames.exactOptional(),
+  /** With `leave-data:NAME`. */
+  leavesData: serviceNames.exactOptional(),
   /** An app with one instance and no volume may start again elsewhere, unasked. */
   restartsSingleApps: z.literal(true).exactOptional(),
 })

@@ -29,6 +29,8 @@ export interface Impact {
   readonly size: number
   readonly spare: number
   readonly downCount: number
+  /** Those that earlier runs have taken. They don't return, so nothing waits for them. */
+  readonly displacedCount: number
   /** Those that end, and may serve. If Marathon calls fewer healthy, `lostCount` is lower. */
   readonly lost: readonly Instance[]
   readonly lostCount: number
@@ -57,8 +59,13 @@ export const listMovable = ({ service, lost }: Impact): readonly Instance[] =>
   service.kind !== 'framework' && !service.holds ? lost : []
 
 /** Returns the instances that have to start elsewhere first, so that the app can spare the rest. */
-export const listExcess = (impact: Impact): readonly Instance[] =>
-  impact.spare > 0 && impact.lostCount > impact.spare ? listMovable(impact).slice(impact.spare) : []
+export function listExcess(impact: Impact): readonly Instance[] {
+  const stillSpare = countStillSpare(impact)
+  return stillSpare > 0 && impact.lostCount > stillSpare ? listMovable(impact).slice(stillSpare) : []
+}
+
+/** Returns how many instances this run may take at once. */
+export const countStillSpare = ({ spare, displacedCount }: Impact): number => Math.max(0, spare - displacedCount)
 
 /** No two of its agents go down together, whether or not its tasks end. */
 const isOneByOne = ({ holds, kind, isBatch }: Service): boolean =>
@@ -107,27 +114,30 @@ export function createTurnJudge({ services, ledger, missing }: ServicesView): (t
     const servingCount = Math.min(service.servingCount, counted.length)
     const ending = instances.filter(instance => nodes.includes(instance.node) && ends(instance))
     const lost = ending.filter(counts).toSorted((a, b) => (a.taskId < b.taskId ? -1 : 1))
-    const lostCount = Math.min(lost.length, servingCount)
+    // A replacement that is starting may serve already. So it is protected, although it does not count as back.
+    const lostCount = Math.min(lost.length, servingCount + service.startingCount)
     const lacks = (missingByKey.get(key) ?? []).filter(task => task.isApp || task.mustReturn)
-    const size = holds ? wantedCount : Math.min(wantedCount, servingCount + lacks.length)
+    const displacedCount = Math.min(service.displacedCount ?? 0, Math.max(0, wantedCount - servingCount - lacks.length))
+    const size = holds ? wantedCount : Math.min(wantedCount, servingCount + lacks.length + displacedCount)
     const spare = countSpare(service, size)
     const downCount = holds ? countDown(service) : lacks.length
 
     const goesOneByOne = isOneByOne(service)
     const going = kind === 'framework' ? [] : counted.filter(({ node }) => others.get(node))
-    const isTooMuch = lost.length > 0 && lostCount + downCount + going.length > spare
+    const isTooMuch = lost.length > 0 && lostCount + downCount + displacedCount + going.length > spare
     const sharedWith = goesOneByOne
       ? others.keys().find(node => nodesByKey.get(key)?.has(node))
       : isTooMuch
         ? going[0]?.node
         : undefined
     const awaited = lost.length > 0 && (goesOneByOne || isTooMuch) ? lacks : []
-    const isBeyond = lostCount > 0 && lostCount + (holds ? downCount : 0) > spare
+    const isBeyond = lostCount > 0 && lostCount + (holds ? downCount : displacedCount) > spare
     const needs = findNeed(service, ending.length > 0, isBeyond)
     const serving = ending.filter(({ mayServe }) => mayServe && service.servingCount > 0)
     const isRisky = kind !== 'framework' && serving.length + countDown(service) > countSpare(service)
     const doubtful = isRisky ? serving.filter(instance => !counts(instance)) : []
-    return { service, size, spare, downCount, lost, lostCount, hasCrashed, doubtful, needs, awaited, sharedWith }
+    const numbers = { size, spare, downCount, displacedCount, lostCount }
+    return { service, ...numbers, lost, hasCrashed, doubtful, needs, awaited, sharedWith }
   }
 
   return turn =>

@@ -58,7 +58,7 @@ export function noteRisks(outcomes: readonly Outcome[], accepts: readonly string
 export function noteStops(outcomes: readonly Outcome[], isCompared = false): readonly KeyNote[] {
   const { single, moved, spared, other = [] } = Object.groupBy(outcomes, classify)
   const listShares = (group: readonly Outcome[]): string =>
-    group.map(each => `${getName(each)} (${each.impact.lostCount} of ${each.impact.size})`).join(', ')
+    group.map(each => `${getName(each)} (${each.impact.lostCount} of its ${each.impact.size})`).join(', ')
   const note = (text: string, group: readonly Outcome[]): KeyNote => {
     const names = isCompared ? group.filter(({ needs }) => needs === 'app-outage').map(getName) : []
     const losses = names.flatMap(name => [{ what: `the outage of ${name}` }, { what: `the stop of all of ${name}` }])
@@ -77,7 +77,7 @@ export function noteStops(outcomes: readonly Outcome[], isCompared = false): rea
 }
 
 /** Returns a text such as `/db loses 2 of 3 instances with a1, and can spare 1`. */
-export function describeImpact({ service, lost, lostCount, size, spare, downCount }: Impact): string {
+export function describeImpact({ service, lost, lostCount, size, spare, downCount, displacedCount }: Impact): string {
   const name = getServiceName(service)
   const unit = service.kind === 'framework' && !service.schedulerAppId ? 'task' : 'instance'
   if (lostCount === 0) return `${name} loses a task that is starting`
@@ -85,9 +85,9 @@ export function describeImpact({ service, lost, lostCount, size, spare, downCoun
   const where = `with ${formatShortList(collapseNameRanges(nodes))}`
   if (service.wantedCount === 1) return `${name} loses its only ${unit} ${where}`
   if (size <= 1) return `${name} loses its last healthy ${unit} ${where}`
-  const lack = service.holds && downCount > 0 ? `, lacks ${downCount} already` : ''
-  const isBeyond =
-    lostCount + (service.holds ? downCount : 0) > spare && (service.holds || service.kind !== 'framework')
+  const lackCount = service.holds ? downCount : displacedCount
+  const lack = lackCount > 0 ? `, lacks ${lackCount} already${service.holds ? '' : ' for want of an active agent'}` : ''
+  const isBeyond = lostCount + lackCount > spare && (service.holds || service.kind !== 'framework')
   return `${name} loses ${lostCount} of ${formatCount(size, unit)} ${where}${lack}${isBeyond ? `, and can spare ${spare}` : ''}`
 }
 

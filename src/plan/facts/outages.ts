@@ -6,11 +6,13 @@ import { getAppOutageRisk } from '../risks.ts'
 import type { NodeName } from '../types.ts'
 import { sanitizeServiceName } from '../values.ts'
 import {
+  countStillSpare,
   createTurnJudge,
   getServiceName,
   type Impact,
   isTolerated,
   listExcess,
+  listMovable,
   type ServicesView,
   type Turn,
 } from './may-go-down.ts'
@@ -31,10 +33,11 @@ export interface Shortage {
   readonly fitsAfterDrain?: boolean
 }
 
-/** Places these instances on the active agents besides `closedNodes`. */
+/** Places these instances on the active agents besides `closedNodes`, and on `reopenedNodes` as if they were active. */
 export type FindShortages = (
   requests: readonly { readonly service: Service; readonly instances: readonly Instance[] }[],
   closedNodes: readonly NodeName[],
+  reopenedNodes?: readonly NodeName[],
 ) => ReadonlyMap<Service, Shortage>
 
 export const noDeactivationText = 'before DC/OS 2.0, no agent can be deactivated'
@@ -55,6 +58,16 @@ export interface Outages {
   readonly tolerance: Tolerance
   /** The apps of which an instance will find no place. */
   readonly stranded: readonly string[]
+  /** The apps and pods of which an instance ends, and may start on another agent. */
+  readonly moved: readonly MovedApp[]
+  /** Those, and the ones that start again on their own agents. */
+  readonly hitApps: readonly Service[]
+}
+
+export interface MovedApp {
+  readonly service: Service
+  /** The agents that its instances leave. */
+  readonly nodes: readonly NodeName[]
 }
 
 /** @param now in seconds since 1970 */
@@ -90,7 +103,17 @@ export function planOutages(view: ServicesView, now: number, question: OutageQue
       ...(restartsSingleApps && { restartsSingleApps }),
     },
     stranded: outcomes.filter(({ isStranded }) => stayDown && isStranded).map(({ impact }) => impact.service.name),
+    moved: listMovedApps(all.map(({ impact }) => impact)),
+    hitApps: outcomes.map(({ impact }) => impact.service).filter(({ kind }) => kind !== 'framework'),
   }
+}
+
+export function listMovedApps(impacts: readonly Impact[]): readonly MovedApp[] {
+  const moving = impacts.filter(impact => listMovable(impact).length > 0)
+  return [...Map.groupBy(moving, ({ service }) => service)].map(([service, own]) => ({
+    service,
+    nodes: [...new Set(own.flatMap(listMovable).map(({ node }) => node))].toSorted(compareNamesNaturally),
+  }))
 }
 
 /** Picks the services that these values of `--accept` name. */
@@ -130,7 +153,7 @@ function findOutcomes(
   return hit.map(impact => {
     const { service, lostCount, spare, size, hasCrashed } = impact
     const { count = 0, reason, fitsAfterDrain } = shortages.get(service) ?? {}
-    const hasMoved = listExcess(impact).length > 0 && count <= (stayDown ? spare : 0)
+    const hasMoved = listExcess(impact).length > 0 && count <= (stayDown ? countStillSpare(impact) : 0)
     const wouldDoWhole = service.holds ? lostCount <= spare : size <= 1
     const isAwaited =
       impact.needs === 'name' && wouldDoWhole && !hasCrashed && now - service.unsettledAt < steadySeconds

@@ -1,30 +1,23 @@
-// Keeps what a run has seen of each service: its lowest count, and the crashes of the apps that were stable. Pure.
+// Keeps what a run has seen of each service: its lowest count, its outages and its crashes. Pure.
 
-import type { RunMemory, ServiceRecord } from '../memory.ts'
-import type { NodeName } from '../types.ts'
+import type { RunMemory, ServiceRecord, WatchedTask } from '../memory.ts'
+import { type CrashRules, followCrashesOfApp } from './app-crashes.ts'
 import { getServiceName, type ServicesView } from './may-go-down.ts'
-import { countSpare } from './services.ts'
-import { getServiceKey, isCrash, listCrashingServices, type SeenTask } from './task-ledger.ts'
+import { countSpare, type Service } from './services.ts'
+import { getServiceKey, listCrashingServices, type SeenTask } from './task-ledger.ts'
 
-/** So many crashes on finished agents pause a rollout. */
-const maxCrashes = 3
-
-/** Each agent stamps its tasks by its own clock. */
-const clockSkewSeconds = 30
-
-export interface RecordRules {
-  /** The crashes that Mesos lists then are from before the run. */
-  readonly isFirstLook: boolean
-  /** The apps that were whole and had no crash when the plan was made, each with its version. */
-  readonly stableVersions: ReadonlyMap<string, string>
-  getStage(node: NodeName): 'untouched' | 'working' | 'finished'
-  /** Only the checks are left of its turn. */
-  isBack(node: NodeName): boolean
-}
+export type RecordRules = CrashRules
 
 interface Look extends ServicesView {
   readonly now: number
   readonly tasks: readonly SeenTask[]
+}
+
+/** So many instances have served since the last look, of so many. */
+interface Dip {
+  readonly lowest: readonly [serving: number, of: number]
+  /** The run has taken more than the service can spare, which takes an acceptance. */
+  readonly isOutage: boolean
 }
 
 export function followServices(before: RunMemory, look: Look, rules: RecordRules): RunMemory['services'] {
@@ -34,77 +27,88 @@ export function followServices(before: RunMemory, look: Look, rules: RecordRules
     const record = service && { name: getServiceName(service), ...records.get(key), ...fields }
     if (record && JSON.stringify(record) !== JSON.stringify(records.get(key))) records.set(key, record)
   }
-  const outages = followLacks(before, look, rules, (key, lowest, of) => {
-    if (lowest < (records.get(key)?.lowest?.[0] ?? of)) update(key, { lowest: [lowest, of] })
-  })
+  const tasksByKey = Map.groupBy(look.tasks, getServiceKey)
+
+  // An outage lasts until nothing of the service is missing.
+  const outages = new Set(look.missing.map(getServiceKey).filter(key => before.services.get(key)?.isOut))
+  for (const [key, { lowest, isOutage }] of findDips(before, look, tasksByKey, rules)) {
+    if (lowest[0] < (records.get(key)?.lowest?.[0] ?? lowest[1])) update(key, { lowest })
+    if (isOutage) outages.add(key)
+  }
   for (const key of outages) update(key, { isOut: true })
   for (const [key, { isOut }] of records)
     if (isOut && !outages.has(key)) update(key, { isOut: false, outUntil: look.now })
 
-  const getExcusedUntil = (ownKey: string): number =>
-    Math.max(
-      0,
-      ...[...records].map(([key, { isOut, outUntil = 0 }]) =>
-        key === ownKey ? 0 : isOut ? Number.POSITIVE_INFINITY : outUntil,
-      ),
-    )
-  for (const [key, crashes] of Map.groupBy(look.tasks.filter(isCrash), getServiceKey)) {
-    const { name = '', version = '' } = look.services.get(key) ?? {}
-    if (!rules.stableVersions.has(name)) continue
-    const { crashedAt = 0, lastCrashes = [], onFinished = 0, onUntouched = 0 } = records.get(key) ?? {}
-    // A failure that only Marathon remembers has no agent, and its age is not known.
-    const listed = crashes.filter(({ node, changedAt }) => node !== '' && changedAt > crashedAt - clockSkewSeconds)
-    const fresh = listed.filter(({ id }) => !lastCrashes.includes(id))
-    if (fresh.length === 0) continue
-    const newest = Math.max(crashedAt, ...fresh.map(({ changedAt }) => changedAt))
-    const excusedUntil = getExcusedUntil(key)
-    const counted =
-      rules.stableVersions.get(name) === version && !rules.isFirstLook
-        ? fresh.filter(task => task.startedAt > excusedUntil)
-        : []
-    const isOnFinished = ({ node }: SeenTask): boolean => rules.getStage(node) !== 'untouched' && rules.isBack(node)
-    update(key, {
-      crashedAt: newest,
-      lastCrashes: listed.flatMap(({ id, changedAt }) => (changedAt > newest - 2 * clockSkewSeconds ? id : [])),
-      onFinished: onFinished + counted.filter(isOnFinished).length,
-      onUntouched: onUntouched + counted.filter(({ node }) => rules.getStage(node) === 'untouched').length,
-    })
+  // An app may crash because it needs a service that is out.
+  const outUntilByKey = [...records].flatMap(([key, { isOut, outUntil }]) =>
+    isOut || outUntil ? { key, until: isOut ? Number.POSITIVE_INFINITY : (outUntil ?? 0) } : [],
+  )
+  for (const [key, service] of look.services) {
+    if (service.kind === 'framework' || service.isIgnored) continue
+    const excusedUntil = Math.max(0, ...outUntilByKey.map(other => (other.key === key ? 0 : other.until)))
+    const app = { service, tasks: tasksByKey.get(key) ?? [], now: look.now, excusedUntil }
+    const fields = followCrashesOfApp(records.get(key), app, rules)
+    if (fields) update(key, fields)
   }
   return records
 }
 
-/**
- * Reports each service that has lacked instances since the last look. Returns those of which the run has taken more
- * than they can spare, which takes an acceptance.
- */
-function followLacks(
+/** Returns the services that have lacked instances since the last look. */
+function findDips(
   before: RunMemory,
-  { ledger, missing, services, tasks }: Look,
+  { ledger, missing, services }: Look,
+  tasksByKey: ReadonlyMap<string, readonly SeenTask[]>,
   { getStage }: RecordRules,
-  onLack: (key: string, lowest: number, of: number) => void,
-): ReadonlySet<string> {
-  // One that runs may only be cut off from Mesos, or wait for a new leader's health check.
-  const running = new Set(tasks.flatMap(({ name, outcome }) => (outcome === 'running' ? name : [])))
-  const ended = missing.filter(({ name, isApp, mustReturn }) => (isApp || mustReturn) && !running.has(name))
-  const replaced = [...before.tasks].flatMap(([name, task]) =>
-    task.node !== '' && ledger.tasks.get(name)?.node !== task.node && getStage(task.node) === 'working' ? task : [],
-  )
-  const lacks = Map.groupBy([...ended, ...replaced], getServiceKey)
-  const outages = new Set(missing.map(getServiceKey).filter(key => before.services.get(key)?.isOut))
-  if (lacks.size === 0) return outages
-  const watched = Map.groupBy(ledger.tasks.values(), getServiceKey)
+): ReadonlyMap<string, Dip> {
+  const isWorkedOn = ({ node, isDue }: Pick<WatchedTask, 'node' | 'isDue'>): boolean =>
+    isDue === true || getStage(node) === 'working'
+  const listTasksOf = (task: WatchedTask) => tasksByKey.get(getServiceKey(task)) ?? []
+
+  // A task that still runs may only be cut off from Mesos, or wait for a new leader's health check.
+  const isAway = (task: WatchedTask & { readonly name: string }): boolean => {
+    const own = listTasksOf(task).find(({ id, name }) => (task.id ? id === task.id : name === task.name))
+    if (own?.outcome === 'running') return own.isEnding === true
+    return isWorkedOn(task) || !wasDeployedAway(own, services.get(getServiceKey(task)))
+  }
+  const ended = missing.filter(task => (task.isApp || task.mustReturn) && isAway(task))
+
+  // A task can end and be replaced between two looks.
+  const hasLeft = (name: string, { id, node }: WatchedTask): boolean => {
+    const current = ledger.tasks.get(name)
+    return node !== '' && (current?.node !== node || (id !== undefined && current.id !== id))
+  }
+  const hasFailed = (task: WatchedTask): boolean =>
+    listTasksOf(task).some(({ id, outcome }) => id === task.id && outcome !== 'killed' && outcome !== 'running')
+  const replaced = [...before.tasks]
+    .filter(([name, task]) => hasLeft(name, task) && (isWorkedOn(task) || hasFailed(task)))
+    .map(([, task]) => task)
+
+  const dips = new Map<string, Dip>()
   const crashing = listCrashingServices(ledger)
+  const lacks = Map.groupBy([...ended, ...replaced], getServiceKey)
+  const watched = Map.groupBy(lacks.size > 0 ? ledger.tasks.values() : [], getServiceKey)
   for (const [key, lacking] of lacks) {
     const service = services.get(key)
     const size = watched.get(key)?.length ?? 0
     if (!service || service.isBatch || size === 0) continue
-    onLack(key, Math.max(0, size - lacking.length), service.kind === 'framework' ? size : service.wantedCount)
-    const takenCount = lacking.filter(({ node }) => getStage(node) === 'working').length
-    if (takenCount > countSpare(service, size) && !crashing.has(key)) outages.add(key)
+    dips.set(key, {
+      lowest: [Math.max(0, size - lacking.length), service.kind === 'framework' ? size : service.wantedCount],
+      isOutage: lacking.filter(isWorkedOn).length > countSpare(service, size) && !crashing.has(key),
+    })
   }
-  return outages
+
+  // The ledger does not have the young tasks of an app that has crashed, but a drain ends them too.
+  for (const key of crashing) {
+    const service = services.get(key)
+    const wasDrained = tasksByKey.get(key)?.some(task => task.outcome === 'killed' && isWorkedOn(task))
+    if (!service || service.kind === 'framework' || service.isIgnored || !wasDrained || dips.has(key)) continue
+    dips.set(key, { lowest: [countMayServe(service), service.wantedCount], isOutage: false })
+  }
+  return dips
 }
 
-/** Returns the apps that were stable, and keep crashing on finished agents. */
-export const listCrashedApps = ({ services }: RunMemory): readonly ServiceRecord[] =>
-  [...services.values()].filter(({ onFinished = 0 }) => onFinished >= maxCrashes)
+const countMayServe = ({ instances }: Service): number => instances.filter(({ mayServe }) => mayServe).length
+
+/** A deployment kills a task once its successor runs. */
+const wasDeployedAway = (task: SeenTask | undefined, service: Service | undefined): boolean =>
+  task?.outcome === 'killed' && task.isApp === true && !!service && countMayServe(service) >= service.wantedCount

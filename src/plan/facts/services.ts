@@ -8,7 +8,7 @@ export interface Instance {
   readonly names: readonly string[]
   readonly taskId: string
   readonly node: NodeName
-  /** Mesos knows nothing against it. Marathon only counts the results of its own health checks: see `servingCount`. */
+  /** Mesos knows nothing against it. Not all of these were seen to serve: see `servingCount`. */
   readonly mayServe: boolean
   /** Also if its executor has it. */
   readonly hasVolume: boolean
@@ -23,6 +23,10 @@ export interface Service {
   /** A framework does not say. It wants those that run, and those with a volume that Mesos has seen fail. */
   readonly wantedCount: number
   readonly servingCount: number
+  /** The replacements that pass their health checks, if any, and are not yet known to be ready. */
+  readonly startingCount: number
+  /** The instances that have no place only because an agent is drained or deactivated. See `addDisplacedCounts`. */
+  readonly displacedCount?: number
   /** What ties its instances to their agents. Marathon moves one that has only its agent's static reservation. */
   readonly holds: 'volume' | 'reservation' | undefined
   readonly minimumHealthCapacity: number
@@ -38,6 +42,10 @@ export interface Service {
   readonly definition?: object
   /** Changes with each new definition, but not with the number of instances. */
   readonly version?: string
+  /** How long a task of an app or a pod may take to end. */
+  readonly graceSeconds?: number
+  /** Set if it has no health check: a replacement counts after this time, unless its readiness is asked. */
+  readonly readyAfterSeconds?: number
 }
 
 /**
@@ -56,3 +64,10 @@ export function countSpare(
 }
 
 export const countDown = ({ wantedCount, servingCount }: Service): number => Math.max(0, wantedCount - servingCount)
+
+/** Returns the agent that runs three quarters of these instances or more, unless there is only one instance. */
+export function findCrowdedAgent(instances: readonly Instance[]): { node: NodeName; count: number } | undefined {
+  for (const [node, { length: count }] of Map.groupBy(instances, instance => instance.node))
+    if (count > 1 && count >= 0.75 * instances.length) return { node, count }
+  return undefined
+}

@@ -13,7 +13,7 @@ import {
   uniqueSuggestions,
 } from '../../base/text/suggestion.ts'
 import type { RunOutcome, RunStopReason } from '../../engine/events.ts'
-import { hasLaneBegun } from '../../engine/lane-progress.ts'
+import { wasLaneTouched } from '../../engine/lane-progress.ts'
 import { findGate, listStepsAfterGate } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import { suggestRollback } from '../../operations/members/plan-rollback.ts'
@@ -278,7 +278,7 @@ function describeNodeStates(runState: RunState): string {
   const rollingParts = listRollingParts(plan)
   const upgradedBefore = new Set(plan.alreadyUpgraded)
   const rollingStateSentences = rollingParts.flatMap(({ id, title: rolloutTitle, lanes }) => {
-    const begunNodes = new Set(lanes.filter(lane => hasLaneBegun(runState, lane)).map(({ node }) => node))
+    const begunNodes = new Set(lanes.filter(lane => wasLaneTouched(runState, lane)).map(({ node }) => node))
     // A node is unchanged if a gate stopped the run before the node's first step.
     const laneEntries = [...(rollingStates.get(id)?.lanes ?? [])].map(([node, { is }]) => ({
       node,

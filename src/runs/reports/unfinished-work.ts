@@ -1,6 +1,7 @@
 // Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import type { RunState } from '../../engine/state.ts'
@@ -9,12 +10,14 @@ import { describeHeldServices } from '../../operations/recover/outcome.ts'
 import { listDeactivatedForVolumes } from '../../operations/restore/outcome.ts'
 import { type Action, actionSchema } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
+import { listRollouts } from '../../plan/estimate.ts'
 import { isVoter } from '../../plan/facts/server-list.ts'
 import { formatAcceptFlags } from '../../plan/format-accepted.ts'
 import { endNewerTasksRisk } from '../../plan/risks.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { isAccepted, listOwnSteps, listTopLevelSteps, type NodeName } from '../../plan/types.ts'
 import { listNodesOutOfService } from '../rollout/outcome.ts'
+import { hasDrainBegun } from '../rollout/progress.ts'
 
 export interface UnfinishedWork {
   readonly state: string
@@ -35,7 +38,22 @@ export const listUnfinishedWork = (
     suggestion: suggest`activate it; that is refused if a volume would be destroyed:  dcosctl node activate ${node}`,
   })),
   ...listNodesOutOfService(runState, deactivatedNodes),
+  ...describeUnfinishedDrain(runState, deactivatedNodes),
 ]
+
+/** A finished drain leaves its agents drained on purpose. */
+function describeUnfinishedDrain(
+  runState: RunState,
+  deactivatedNodes?: readonly NodeName[],
+): readonly UnfinishedWork[] {
+  const lanes = listRollouts(runState.plan).flatMap(rollout => rollout.lanes)
+  const drained = lanes
+    .map(({ node }) => node)
+    .filter(node => hasDrainBegun(runState, node) && (deactivatedNodes?.includes(node) ?? true))
+  if (drained.length === 0 || getRunbookTraits(runState.plan).patchesHosts) return []
+  const suggestion = suggest`to give them tasks again:  dcosctl node activate ${drained}`
+  return [{ state: `Drained: ${formatShortList(drained)}.`, suggestion }]
+}
 
 function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork[] {
   const heldServicesText = describeHeldServices(runState)

@@ -12,6 +12,7 @@ import { nameAbsentAgent } from '../../cluster/gates/agents-registered.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { omitFalse } from '../../plan/builders.ts'
+import { findCrowdedAgent } from '../../plan/facts/services.ts'
 import { getServiceKey, isPinned } from '../../plan/facts/task-ledger.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
@@ -94,12 +95,13 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
 function warnOfGatheredApps({ snapshot }: LedgerView, spreadApps: readonly string[]): string | false {
   const gathered = spreadApps.flatMap(service => {
     const { instances = [] } = snapshot.services.get(getServiceKey({ service, isApp: true })) ?? {}
-    const [node, otherNode] = new Set(instances.map(instance => instance.node))
-    return instances.length > 1 && !otherNode ? `all ${instances.length} instances of ${service} run on ${node}` : []
+    const crowd = findCrowdedAgent(instances)
+    if (!crowd) return []
+    const share = crowd.count === instances.length ? 'all' : `${crowd.count} of the`
+    return `${share} ${instances.length} instances of ${service} run on ${crowd.node}`
   })
-  return (
-    gathered.length > 0 && `${formatShortList(gathered, '; ')}. The constraint hostname:GROUP_BY keeps an app spread`
-  )
+  const advice = 'The constraint hostname:UNIQUE or hostname:MAX_PER:N keeps an app spread'
+  return gathered.length > 0 && `${formatShortList(gathered, '; ')}. ${advice}`
 }
 
 /** Some schedulers never find a new leader. Their tasks run on, but nobody replaces one that ends. */

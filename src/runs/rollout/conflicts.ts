@@ -3,7 +3,7 @@
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import { fetchRoom } from '../../operations/nodes/find-room.ts'
+import { fetchRoom } from '../../operations/capacity/find-room.ts'
 import type { Action } from '../../plan/actions.ts'
 import type { Check } from '../../plan/checks.ts'
 import { createTurnJudge, getServiceName, type Impact, listExcess, listMovable } from '../../plan/facts/may-go-down.ts'

@@ -1,6 +1,5 @@
 // Keeps a run's ledger of what must run up to date, for all gates about tasks and apps.
 
-import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -9,15 +8,16 @@ import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.
 import { isAfterLastStep } from '../../cluster/discovery/request-cache.ts'
 import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/task-snapshot.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
+import { addDisplacedCounts } from '../../operations/capacity/displaced.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
+import type { PlannedApp } from '../../plan/facts/app-crashes.ts'
 import { followServices, type RecordRules } from '../../plan/facts/service-records.ts'
-import { followTasks, getServiceKey, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
+import { followTasks, type LedgerRules, type MissingTask } from '../../plan/facts/task-ledger.ts'
 import { copyMemory, listMemoryChanges, type RunMemory, type WatchedTask } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { sanitizeServiceName } from '../../plan/values.ts'
 import { getRolloutProgress, hasLastStepFinished, noRun, type RolloutProgress } from './progress.ts'
 
 interface Followed extends ReturnType<typeof followTasks> {
@@ -95,7 +95,7 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   if (reused && !ends) return reused
 
   const askedAt = reused?.askedAt ?? performance.now()
-  const pendingSnapshot = reused ? Promise.resolve(reused.snapshot) : fetchTaskSnapshot(ctx, run.memory?.tasks)
+  const pendingSnapshot = reused ? Promise.resolve(reused.snapshot) : fetchSnapshot(ctx, run, progress)
   tracker.latest = pendingSnapshot.then(snapshot => {
     const answeredAt = reused?.answeredAt ?? performance.now()
     // Each snapshot is followed from the ledger that the one before has left, and never after a newer one.
@@ -104,11 +104,12 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
       const memory = run.memory ?? copyMemory()
       const now = getRolloutProgress(run)
       const before = memory.versions.size > 0 ? memory : beginLedger(memory, run, now, newest.snapshot)
+      const openNodes = listOpenNodes(now)
       const followed = followTasks(before, newest.snapshot, {
         ...getLedgerSettings(ctx.file),
         isAccepted: name => run.accepted?.has(name) ?? false,
         isTouched: node => now.touchedNodes.has(node),
-        isOpen: node => now.touchedNodes.has(node) && now.nodesOut.includes(node),
+        isOpen: node => openNodes.has(node),
         isExcused,
         ...(ends && { ends }),
       })
@@ -123,13 +124,43 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   return toView(await tracker.latest)
 }
 
+const listPlannedApps = ({ plan }: GateRunInfo) => (plan as DcosPlan | undefined)?.watched?.apps ?? []
+
+/** Returns by app whether its readiness checks can be asked, as far as the plan or the run has found that out. */
+export function listAskableApps(run: GateRunInfo): ReadonlyMap<string, boolean> {
+  const askable = new Map(run.memory?.askable)
+  for (const { id, isAskable } of listPlannedApps(run)) if (isAskable !== undefined) askable.set(id, isAskable)
+  return askable
+}
+
+const listOpenNodes = ({ nodesOut, touchedNodes }: RolloutProgress): ReadonlySet<NodeName> =>
+  new Set(nodesOut.filter(node => touchedNodes.has(node)))
+
+async function fetchSnapshot(
+  ctx: ClusterContext,
+  run: GateRunInfo,
+  progress: RolloutProgress,
+): Promise<ClusterSnapshot> {
+  const openNodes = listOpenNodes(progress)
+  const askableApps = listAskableApps(run)
+  const knowledge = run.memory && { memory: run.memory, openNodes, touchedNodes: progress.touchedNodes, askableApps }
+  const snapshot = await fetchTaskSnapshot(ctx, knowledge)
+  // What the run has taken from the agents that it works on, the ledger counts.
+  const earlierDrained = snapshot.drainedNodes.difference(openNodes)
+  return { ...snapshot, services: await addDisplacedCounts(ctx, snapshot.services, earlierDrained) }
+}
+
 function getRecordRules(run: GateRunInfo, { touchedNodes, nodesOut }: RolloutProgress): RecordRules {
-  const apps = (run.plan as DcosPlan | undefined)?.watched?.apps ?? []
+  const plannedApps = listPlannedApps(run).map(({ id, stableVersion, unstable }): [string, PlannedApp] => {
+    const isStable = stableVersion !== undefined
+    return [
+      id,
+      { version: stableVersion ?? unstable?.version, isStable, hasCrashed: unstable?.hasCrashed ?? !isStable },
+    ]
+  })
   return {
     isFirstLook: !run.memory?.versions.size,
-    stableVersions: new Map(
-      apps.flatMap(({ id, stableVersion }) => (stableVersion === undefined ? [] : [[id, stableVersion]])),
-    ),
+    plannedApps: new Map(plannedApps),
     getStage: node => (touchedNodes.has(node) ? (nodesOut.includes(node) ? 'working' : 'finished') : 'untouched'),
     isBack: node => hasLastStepFinished(run, node),
   }
@@ -159,35 +190,3 @@ function beginLedger(memory: RunMemory, run: GateRunInfo, progress: RolloutProgr
 }
 
 const maxCountedTasks = 100_000
-
-/** Returns a text such as `/web lacks 1 of 3 (ended on a1); store lacks 2 tasks that ran on a1, a2`. */
-export function describeMissingTasks({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): string {
-  const running = new Set(snapshot.tasks.flatMap(({ name, outcome }) => (outcome === 'running' ? name : [])))
-  const servingByApp = Map.groupBy(snapshot.tasks, ({ isApp, isServing, service }) => isApp && isServing && service)
-  const listNodes = (tasks: readonly MissingTask[], prefix: string): string => {
-    const nodes = formatShortList([...new Set(tasks.flatMap(({ node }) => node || []))])
-    return nodes && `${prefix} ${nodes}`
-  }
-  const getCause = ({ name }: MissingTask) =>
-    snapshot.cutOff.has(name) ? 'cutOff' : running.has(name) ? 'unhealthy' : 'ended'
-  const texts = [...Map.groupBy(missing, getServiceKey).values()].flatMap(tasks =>
-    tasks.slice(0, 1).map(({ service, isApp }) => {
-      if (!isApp)
-        return `${sanitizeServiceName(service)} lacks ${formatCount(tasks.length, 'task')}${listNodes(tasks, ' that ran on')}`
-      const { ended = [], cutOff = [], unhealthy } = Object.groupBy(tasks, getCause)
-      // Marathon only counts the results of its own health checks, so their agents are not known.
-      const causes = [
-        listNodes(ended, 'ended on'),
-        listNodes(cutOff, 'cut off on'),
-        unhealthy && `${unhealthy.length} not healthy`,
-      ]
-      const instances = snapshot.instancesByApp.get(service) ?? 0
-      const serving = new Set(servingByApp.get(service)?.map(({ name }) => name)).size
-      // An excuse for the others must not hide how few are left.
-      const left = serving + tasks.length < instances && `${serving === 0 ? 'none' : `only ${serving}`} serving`
-      const cause = [...causes, left].filter(Boolean).join('; ')
-      return `${service} lacks ${tasks.length} of ${instances}${cause && ` (${cause})`}`
-    }),
-  )
-  return formatShortList(texts, '; ')
-}

@@ -6,6 +6,7 @@ import { wasFoundInPlace } from '../../engine/needless-hooks.ts'
 import type { RunState } from '../../engine/state.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { listRollouts } from '../../plan/estimate.ts'
+import { countAllCrashes } from '../../plan/facts/app-crashes.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import { type Lane, listLaneSteps, listOwnSteps, type NodeName, type Step } from '../../plan/types.ts'
@@ -43,13 +44,13 @@ export interface ServiceOutcome {
   readonly crashes: number
 }
 
-/** Lists the services that have lacked instances, or were stable and have crashed. */
+/** Lists the services that have lacked instances, or have begun to crash. */
 export const listServiceOutcomes = ({ memory }: RunState): readonly ServiceOutcome[] =>
   [...memory.services.values()]
-    .map(({ name, lowest, onFinished = 0, onUntouched = 0 }) => ({
-      name,
-      ...(lowest && { lowest: lowest[0], of: lowest[1] }),
-      crashes: onFinished + onUntouched,
+    .map(record => ({
+      name: record.name,
+      ...(record.lowest && { lowest: record.lowest[0], of: record.lowest[1] }),
+      crashes: countAllCrashes(record),
     }))
     .filter(outcome => 'lowest' in outcome || outcome.crashes > 0)
     .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
@@ -58,7 +59,7 @@ export const listServiceOutcomes = ({ memory }: RunState): readonly ServiceOutco
 export function formatServiceOutcomes(outcomes: readonly ServiceOutcome[]): readonly string[] {
   const describe = ({ lowest, of, crashes }: ServiceOutcome): string =>
     omitFalse(
-      lowest !== undefined && `Down to ${lowest} of ${of}`,
+      lowest !== undefined && `Lowest seen ${lowest} of ${of}`,
       crashes > 0 && `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`,
     ).join(', ')
   const groups = Map.groupBy(

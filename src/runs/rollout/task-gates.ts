@@ -1,22 +1,23 @@
 // The gates that wait for tasks and apps. Each one picks from the ledger what it is about.
 
 import { formatShortList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { fetchTasksFromAgent } from '../../clients/mesos/task-records.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
 import { identifyTask } from '../../cluster/discovery/task-snapshot.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
-import { listCrashedApps } from '../../plan/facts/service-records.ts'
+import { type CrashingApp, listCrashingApps } from '../../plan/facts/app-crashes.ts'
 import { getServiceKey, isPinned, type MissingTask } from '../../plan/facts/task-ledger.ts'
-import type { ServiceRecord } from '../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { pausesRollout } from './deleted-apps.ts'
-import { describeMissingTasks, freshAnswerMs, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
+import { freshAnswerMs, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
+import { countExtraSeconds, describeMissingTasks, listDeclineReasons } from './missing-tasks.ts'
 import { noRun } from './progress.ts'
+import { nameLackOfRoom } from './room.ts'
 import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 
 /** An app's lack may come and go, unless the task must return. A job that stays away is only a warning. */
@@ -26,14 +27,25 @@ export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>
   const awaited = missing.filter(({ isApp, mustReturn }) => isApp || mustReturn)
   const saw = describeMissingTasks(awaited.length > 0 ? { ...view, missing: awaited } : view)
   if (awaited.length === 0) return { well: false, saw, wanted, onlyWarns: true }
+  const extraSeconds = countExtraSeconds(view)
   return {
     well: false,
     saw,
     wanted,
-    remedy: waitSuggestion,
+    remedy: suggestRoom(view) ?? waitSuggestion,
+    ...(extraSeconds > 0 && { extraSeconds }),
     differences: awaited.map(({ difference }) => difference),
     ...(!awaited.some(({ mustReturn }) => mustReturn) && { mayFlap: true }),
   }
+}
+
+/** Waiting does not help an instance for which Marathon finds no place. A paused run keeps `node activate` out. */
+function suggestRoom({ missing, snapshot }: Pick<LedgerView, 'missing' | 'snapshot'>): Suggestion | undefined {
+  const placeless = missing.filter(task => !isPinned(task) && listDeclineReasons(snapshot, task.service).length > 0)
+  if (placeless.length === 0) return undefined
+  const drained = [...new Set(placeless.map(({ node }) => node))].filter(node => snapshot.drainedNodes.has(node))
+  const activation = drained.length > 0 ? `, or abandon this run and activate ${formatShortList(drained)}` : ''
+  return suggest`make room on other agents${activation}; or go on without these tasks:  ${gateOverrideCommandTemplate}`
 }
 
 interface TaskQuestion {
@@ -77,26 +89,27 @@ export async function checkTasksAndApps(
   return [appsVerdict]
 }
 
-/** An app that crashes on untouched agents too has another cause. */
+/** An app that crashes on untouched agents too has another cause, and so may one whose new version runs nowhere else. */
 function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readonly CheckVerdict[] {
   const wanted = 'no app that was stable crashes'
-  const nameCrash = ({ name }: ServiceRecord): string => `app ${name} crashes`
-  const crashed = listCrashedApps(ledger).filter(app => !accepted?.has(nameCrash(app)))
-  const { everywhere = [], afterTurn = [] } = Object.groupBy(crashed, app =>
-    app.onUntouched ? 'everywhere' : 'afterTurn',
-  )
-  const warning = `${formatShortList(everywhere.map(({ name }) => name))} began to crash, on untouched agents too`
-  const saw = formatShortList(
-    afterTurn.map(app => `${app.name} was stable, and has crashed ${app.onFinished} times on finished agents`),
-    '; ',
-  )
+  const nameCrash = ({ name }: CrashingApp): string => `app ${name} crashes`
+  const crashing = listCrashingApps(ledger).filter(app => !accepted?.has(nameCrash(app)))
+  const { run = [], other = [], 'maybe-deployment': deployed = [] } = Object.groupBy(crashing, ({ blame }) => blame)
+
+  const verdicts: CheckVerdict[] = []
+  const warnOf = (apps: readonly CrashingApp[], text: string): void => {
+    const warning = `${formatShortList(apps.map(({ name }) => name))} ${text}`
+    if (apps.length > 0) verdicts.push({ well: true, saw: wanted, wanted, warning })
+  }
+  warnOf(other, 'began to crash, on untouched agents too')
+  warnOf(deployed, "began to crash after a deployment; dcosctl can't tell whether that or this run is to blame")
+  if (run.length === 0) return verdicts
+
+  const describe = ({ name, count, wasDeployed }: CrashingApp): string =>
+    `${name} ${wasDeployed ? 'has run well on untouched agents' : 'was stable'}, and has crashed ${count} times on finished agents`
+  const saw = formatShortList(run.map(describe), '; ')
   const remedy = suggest`read why in its sandbox, and undo what the run has changed; or go on although it crashes:  ${gateOverrideCommandTemplate}`
-  return [
-    ...(everywhere.length > 0 ? [{ well: true, saw: wanted, wanted, warning } as const] : []),
-    ...(afterTurn.length > 0
-      ? [{ well: false, saw, wanted, remedy, differences: afterTurn.map(nameCrash), isFinal: true } as const]
-      : []),
-  ]
+  return [...verdicts, { well: false, saw, wanted, remedy, differences: run.map(nameCrash), isFinal: true }]
 }
 
 const nameLostApp = (appId: string): string => `app ${appId} is gone`
@@ -110,10 +123,10 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   const { node, staysDrained, stranded: withoutRoom = [] } = check
   const wanted = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
+  const hasNoRoom = (appId: string): boolean =>
+    withoutRoom.includes(appId) || (run.accepted?.has(nameLackOfRoom(node, appId)) ?? false)
   const isStranded = (task: MissingTask, { drainedNodes }: LedgerView): boolean =>
-    drainedNodes.has(node) &&
-    task.node === node &&
-    (isPinned(task) || (task.isApp === true && withoutRoom.includes(task.service)))
+    drainedNodes.has(node) && task.node === node && (isPinned(task) || (task.isApp === true && hasNoRoom(task.service)))
   const hasKeptAll = !isLastGuard && (await hasKeptAllTasks(ctx, run, node))
   const view = await readLedger(ctx, run, {
     // A task that was only counted may have run anywhere. A scheduler may take tasks on other agents with it.

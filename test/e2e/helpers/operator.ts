@@ -85,6 +85,7 @@ export function clusterFileOf({ description }: Lab, backups: string): FileOfClus
     upgrade: {
       scriptUrl: `${bootstrapUrl}${upgradeScriptPath(version, upgradeTarget(version))}`,
       agents: { atMost: 1, canaries: 1, soak: '1s' },
+      readyAfter: { '/': '1s' },
     },
     patience: {
       cluster: { within: '30s', every: '1s', steady: '0s' },

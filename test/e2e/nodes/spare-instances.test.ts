@@ -75,7 +75,7 @@ describe('with three agents', unless(labUnavailable({ s3: false }) ?? realMesosM
     const report = type(0, maintain('--agents', '--command', 'true'))
 
     expect(await watch(report, async () => (await getRaft()).tasksHealthy)).toBe(2)
-    expect(await report).toContain('Down to 2 of 3: /raft.')
+    expect(await report).toContain('Lowest seen 2 of 3: /raft.')
     expect(await getRaft()).toMatchObject({ tasksHealthy: 3, version })
   })
 

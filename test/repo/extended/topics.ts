@@ -82,6 +82,7 @@ export const topicsByFolder: Readonly<Record<string, readonly Topic[]>> = {
   'src/health/': ['diagnosis'],
   'src/operations/': ['nodes'],
   'src/operations/apps/': ['apps'],
+  'src/operations/capacity/': ['nodes', 'maintenance'],
   'src/operations/init/': ['commands', 'ensembles', 'containers'],
   'src/operations/maintain/': ['maintenance'],
   'src/operations/members/': ['ensemble-upgrades'],

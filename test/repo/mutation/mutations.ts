@@ -26,6 +26,7 @@ import { recoverMutations } from './list/recover.ts'
 import { rolloutMutations } from './list/rollout.ts'
 import { runMutations } from './list/runs.ts'
 import { securedZookeeperMutations } from './list/secured.ts'
+import { servingMutations } from './list/serving.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
 import { storeMutations } from './list/stores.ts'
 import { surveyMutations } from './list/surveys.ts'
@@ -49,6 +50,7 @@ export const mutations: readonly Mutation[] = [
   ...definitionMutations,
   ...runMutations,
   ...rolloutMutations,
+  ...servingMutations,
   ...nightMutations,
   ...approvedMutations,
   ...storeMutations,

@@ -43,6 +43,15 @@ test('a verdict that only warns holds its gate for the whole time, and then lets
   })
 })
 
+test('a verdict can make the time limit longer, once', async () => {
+  const ending = { well: false, saw: 'a task is ending', wanted: '', extraSeconds: 100 }
+  const starting = { well: false, saw: 'its replacement is starting', wanted: '' }
+  expect(await overAnswers({ within: 60, every: 5, steady: 0 }, [ending, ending, starting])).toMatchObject({
+    outcome: { run: 'paused' },
+    seconds: 160,
+  })
+})
+
 test('the display learns of a gate before it is asked, and of a step before it starts', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
   const heard: string[] = []

@@ -80,9 +80,11 @@ describe('a missing instance', () => {
     end('/db', 'a1', 'TASK_FINISHED')
     getApp('/db').instances++
     start('/db', 'a3', { holds: 'volume' })
+    pass(30)
 
     expect(await run.beforeMaster()).toMatchObject({ well: false, saw: '/db lacks 1 of 3 (ended on a1)' })
     start('/db', 'a1', { holds: 'volume' })
+    pass(30)
     expect(await run.beforeMaster()).toMatchObject({ well: true })
   })
 
@@ -101,7 +103,7 @@ describe('a missing instance', () => {
 
   test('is not back before its health check has a result', async () => {
     const { begin, start, end, getApp } = cluster()
-    Object.assign(getApp('/web'), { healthChecks: [{ protocol: 'HTTP' }], tasksHealthy: 3 })
+    Object.assign(getApp('/web'), { healthChecks: [{ protocol: 'MESOS_HTTP' }], tasksHealthy: 3 })
     const run = await begin()
     end('/web', 'a1')
     start('/web', 'a2')
@@ -295,9 +297,11 @@ describe('an override', () => {
     run.override(appsGate)
     start('/web', 'a1')
     end('/web', 'a2')
+    pass(30)
     expect(await run.beforeAgent()).toMatchObject({ well: true })
 
     start('/web', 'a2')
+    pass(30)
     await run.beforeAgent()
     end('/web', 'a3')
     expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a3)' })

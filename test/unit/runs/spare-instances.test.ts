@@ -64,7 +64,7 @@ describe('the plan', () => {
     for (const plan of [maintain, drain]) {
       expect(await needs(plan(fake, ['a1']))).toEqual([])
       expect(await textOf(plan(fake, ['a1']))).toContain(
-        'move first, no more at once than their app can spare: /raft (3 of 3)',
+        'move first, no more at once than their app can spare: /raft (3 of its 3)',
       )
     }
   })
@@ -366,7 +366,7 @@ describe('a move', () => {
     expect([moved.batches, moved.getLowest()]).toEqual([batches, lowest])
     expect(await moved.run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: true })
     const report = buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: moved.run.state })
-    expect(report.text).toContain(`Down to ${lowest} of ${count}: /raft.`)
+    expect(report.text).toContain(`Lowest seen ${lowest} of ${count}: /raft.`)
   })
 
   test('counts again, and kills nothing while an instance is missing for another reason', async () => {
@@ -384,7 +384,9 @@ describe('a move', () => {
       queue: [{ app: { id: '/raft' }, delay: { overdue: true }, processedOffersSummary: summary }],
     })
 
-    await expect(move()).rejects.toThrow('the replacement in /raft finds no place (InsufficientMemory), after 1 min')
+    await expect(move()).rejects.toThrow(
+      'the replacement in /raft finds no place (InsufficientMemory), after 1 min 30 s',
+    )
     expect(batches).toEqual([1])
     expect((await reopen()).evidence).toBe('a1 is active')
   })
@@ -447,10 +449,81 @@ describe('an app that was stable', () => {
     expect(await crash('a1', 'a4', 'a1', 'a1')).toMatchObject({ well: true, warning: expect.stringContaining('/pay') })
   })
 
-  test('does not pause the run in another version', async () => {
-    const { crash, getApp } = await patched()
-    Object.assign(getApp('/pay'), { versionInfo: { lastConfigChangeAt: '2027-01-04T12:00:00Z' } })
-    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ well: true })
+  const deploy = ({ getApp }: Pick<ReturnType<typeof cluster>, 'getApp'>) =>
+    Object.assign(getApp('/pay'), { versionInfo: { lastConfigChangeAt: new Date().toISOString() } })
+
+  test('gets a warning at once in a new version that has run nowhere else, and its crashes are counted', async () => {
+    const made = await patched()
+    deploy(made)
+
+    expect(await made.crash('a1', 'a1', 'a1')).toMatchObject({
+      well: true,
+      warning: expect.stringContaining('/pay began to crash after a deployment'),
+    })
+    const report = buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: made.run.state })
+    expect(report.text).toContain('3 crashes: /pay.')
+  })
+
+  test.each([
+    ['a new version', () => {}],
+    ['a new app', ({ remove, tasks }: ReturnType<typeof cluster>) => [remove('/pay'), tasks.splice(3)]],
+  ])('pauses the run in %s that runs well on an untouched agent', async (_, prepare) => {
+    const made = await patched(prepare)
+    if (!made.fake.marathon.apps.some(({ id }) => id === '/pay')) made.add('/pay', [])
+    deploy(made)
+    made.start('/pay', 'a4')
+
+    expect(await made.crash('a1', 'a1')).toMatchObject({ well: true })
+    expect(await made.crash('a1')).toMatchObject({
+      well: false,
+      saw: '/pay has run well on untouched agents, and has crashed 3 times on finished agents',
+    })
+  })
+
+  test('pauses the run although each version crashes only twice', async () => {
+    const made = await patched()
+    deploy(made)
+    made.start('/pay', 'a4')
+    await made.crash('a1', 'a1')
+    pass(10)
+    await made.crash()
+    deploy(made)
+    made.start('/pay', 'a4')
+    pass(40)
+
+    expect(await made.crash('a1')).toMatchObject({ well: false })
+  })
+
+  test.each([
+    ['has not yet outlived the crashed tasks', () => {}],
+    ['is of the version before', (made: Awaited<ReturnType<typeof patched>>) => [pass(300), deploy(made)]],
+  ])('takes no task on an untouched agent for evidence that %s', async (_, afterwards) => {
+    const made = await patched()
+    deploy(made)
+    await made.crash('a1', 'a1', 'a1')
+    made.start('/pay', 'a4')
+    pass(60)
+    afterwards(made)
+
+    expect(await made.crash()).toMatchObject({ well: true })
+  })
+
+  test('only gets a warning in a new version that crashes on an untouched agent too', async () => {
+    const made = await patched()
+    deploy(made)
+    made.start('/pay', 'a4')
+
+    expect(await made.crash('a4', 'a1', 'a1', 'a1')).toMatchObject({ well: true, warning: expect.any(String) })
+  })
+
+  test('has its crashes counted wherever they are, also if it lacked an instance at the plan', async () => {
+    const { run, crash } = await patched(({ getApp }) => void getApp('/pay').instances++)
+    run.begin('a2')
+    await crash('a1', 'a2')
+
+    expect(buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: run.state }).text).toContain(
+      '2 crashes: /pay.',
+    )
   })
 
   test('is not one that had crashed before the plan', async () => {
@@ -486,6 +559,7 @@ describe('an app that was stable', () => {
     const { run, end, start } = await patched()
     end('/web', 'a1', 'TASK_KILLED')
     start('/web', 'a2')
+    pass(30)
     expect((await run.ask('agents/still-healthy')).saw).toContain('a1 runs no service')
     start('/pay', 'a1')
     expect((await run.ask('agents/still-healthy')).saw).toContain('a1 runs /pay')

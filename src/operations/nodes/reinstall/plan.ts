@@ -30,13 +30,15 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { ConsentFlags } from '../../../plan/consent.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { noDeactivationText, type Outages, planOutages } from '../../../plan/facts/outages.ts'
+import { noDeactivationText } from '../../../plan/facts/outages.ts'
 import { changeNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { withExtent } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
 import { withVolumesOfAgent } from '../../apps/lost-volumes.ts'
+import { type DiscoveredOutages, discoverOutages } from '../../capacity/plan-outages.ts'
+import { addFinalBackup } from '../../upgrade/final-backup.ts'
 import { resolveNodeSelection } from '../choose-nodes.ts'
 import { discoverDrainOptions } from '../plan-drain.ts'
 import { findExhibitorTlsFilesInBackup } from './exhibitor-tls.ts'
@@ -220,9 +222,11 @@ async function planAgentReinstall(
   const lacksId = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
   const hostlessAgentCount = lostAgents.filter(({ host }) => 'unknown' in host).length
-  const plan = buildReinstallAgentPlan(
+  const look = (drainOptions ?? undrained)?.look
+  const reinstallPlan = buildReinstallAgentPlan(
     {
       ...reinstallOptions,
+      ...(look && (await discoverRolloutSettings(ctx, [], { look }))),
       lossLines: omitFalse(
         lacksId &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
@@ -250,11 +254,15 @@ async function planAgentReinstall(
     },
     { drainOptions, undrained: undrained?.tolerance, activeId, oldAgentIds: canMarkGone ? oldIds : [] },
   )
+  const plan = look ? await addFinalBackup(ctx, reinstallPlan) : reinstallPlan
   return oldIds.length === 0 ? plan : withVolumesOfAgent(ctx, plan, node, oldIds)
 }
 
-async function planUndrainedOutages(ctx: ClusterContext, node: NodeName, accepts: readonly string[]): Promise<Outages> {
-  const look = await discoverServices(ctx)
+async function planUndrainedOutages(
+  ctx: ClusterContext,
+  node: NodeName,
+  accepts: readonly string[],
+): Promise<DiscoveredOutages> {
   const question = { nodes: [node], ends: () => true, findShortages: noDeactivationText, accepts }
-  return planOutages(look, look.now, { ...question, restartsSingleApps: true })
+  return discoverOutages(ctx, await discoverServices(ctx), { ...question, restartsSingleApps: true })
 }

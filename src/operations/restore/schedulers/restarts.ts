@@ -97,8 +97,11 @@ function listAppsToStart(facts: RestartFacts, after: Index): AwaitedServices['ap
   })
 }
 
-const describeEnd = ({ service, ended }: Fate): string =>
-  `${service.name}: ${ended.length} of ${formatCount(service.instances.length, 'instance')}`
+/** During a deployment, an app runs more or fewer instances than it wants. */
+function describeEnd({ service: { name, instances, wantedCount }, ended }: Fate): string {
+  const share = `${name}: ${ended.length} of ${formatCount(instances.length, 'instance')}`
+  return instances.length === wantedCount ? share : `${share} running now; it wants ${wantedCount}`
+}
 
 const losesTooMany = (service: Service, lost: number): boolean =>
   service.holds === 'volume' && lost > 0 && lost + countDown(service) > countSpare(service)

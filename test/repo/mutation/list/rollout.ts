@@ -134,8 +134,8 @@ export const rolloutMutations: readonly Mutation[] = [
     name: 'rollout/touched-node',
     rule: 'A task of an app must return if its node has had its turn.',
     file: 'src/plan/facts/task-ledger.ts',
-    find: '|| rules.isTouched(task.node) :',
-    replace: ':',
+    find: 'task.holds !== undefined || this.#rules.isTouched(task.node)',
+    replace: 'task.holds !== undefined',
     tests: ['test/unit/runs/busy-apps.test.ts'],
   },
   {

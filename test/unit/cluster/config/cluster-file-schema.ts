@@ -148,6 +148,8 @@ const descriptions: Readonly<Record<string, string>> = {
     'Whether the tasks of a framework have to come back, such as `kafka: must-return` or `spark: may-end`. If a framework is not listed, only its tasks with a reservation or a volume must return.',
   'upgrade.ignoredGroups':
     'Groups of Marathon whose apps come and go, such as `[/preview]`. No rollout waits or pauses for them, and a maintenance may end their last instance.',
+  'upgrade.readyAfter':
+    'How long a replacement must run before it counts, if its app has no check. By app or group, such as `/shop: 2m`; the longest id holds. Otherwise 30s.',
   apps: 'What dcosctl should know about the apps of Marathon.',
   'apps.ignoredHostFolders':
     'Host folders, with all below them, that an app may leave behind when it moves to another agent, such as `[/mnt/scratch]`. Network file systems need no entry.',

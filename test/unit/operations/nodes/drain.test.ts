@@ -63,7 +63,9 @@ describe('the plan', () => {
       Stops     This app has one instance, which is DOWN until it runs elsewhere:
                 /shop/queue.
                 These instances start again elsewhere, while the others run: /web (1
-                of 3).
+                of its 3).
+                Without a check, a replacement counts once it has run for 30 s
+                (upgrade.readyAfter): /shop/queue, /web.
       Way back  Mesos can't cancel a drain. The agents get no tasks until you activate
                 them.
 

@@ -1,7 +1,7 @@
 // The plan of a drain finds room only on agents whose offers Marathon would take.
 
 import { describe, expect, test } from 'vitest'
-import { fetchRoom } from '../../../../src/operations/nodes/find-room.ts'
+import { fetchRoom } from '../../../../src/operations/capacity/find-room.ts'
 import { planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
 import { listMissingAcceptances } from '../../../../src/plan/consent.ts'
 import type { Service } from '../../../../src/plan/facts/services.ts'

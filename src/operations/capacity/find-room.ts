@@ -64,11 +64,12 @@ interface Room {
 
 function createShortageFinder(agents: readonly RoomyAgent[], rules: MarathonRules): FindShortages {
   const agentByNode = new Map(agents.map(agent => [agent.node, agent]))
-  return (requests, closedNodes) => {
+  return (requests, closedNodes, reopenedNodes = []) => {
     const shortages = new Map<Service, Shortage>()
     if (requests.length === 0) return shortages
 
-    const openAgents = agents.filter(({ node, isActive }) => isActive && !closedNodes.includes(node))
+    const takesTasks = ({ node, isActive }: RoomyAgent): boolean => isActive || reopenedNodes.includes(node)
+    const openAgents = agents.filter(agent => takesTasks(agent) && !closedNodes.includes(agent.node))
     const room: Room = { agentByNode, closedNodes, openAgents, claimsByAgent: new Map() }
     const requestsByService = Map.groupBy(requests, ({ service }) => service)
     for (const [service, own] of [...requestsByService].toSorted(([a], [b]) => compareBySize(a, b))) {
