@@ -1,10 +1,11 @@
 // @module-tag heavy
 import { expect, test } from 'vitest'
 import { expectNoFailure } from './play.ts'
-import { harms } from './scenario.ts'
+import { harms, webKinds } from './scenario.ts'
 
 const toReach = [
   ...harms,
+  ...webKinds,
   ...['job starts', 'reserved job finishes', 'leader moves', 'is away', 'changes its version'],
   ...['app is scaled up', 'app is scaled up without room', 'app is scaled down', 'app is deployed'],
   ...['app crashes again and again', 'app is broken before the run', 'task stays staging'],

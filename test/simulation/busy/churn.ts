@@ -93,6 +93,7 @@ const starters: Record<Churn, (setting: Setting) => void> = {
       const app = random.pick([world.web, world.db])
       if (!world.marathon.works || app.isDeployed || app.deletedAt) return
       note('app is deployed', app)
+      app.deployedAt = nowInSeconds()
       const old = [...app.instances]
       app.isDeployed = () => {
         if (!world.marathon.works || !app.instances.every(serves)) return false

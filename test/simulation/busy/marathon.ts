@@ -8,6 +8,10 @@ import type { Service } from './service.ts'
 import { toEpochSeconds } from './task.ts'
 import type { World } from './world.ts'
 
+const firstPort = 10_000
+
+const toTimestamp = (seconds: number): string => new Date(toEpochSeconds(seconds) * 1000).toISOString()
+
 export class Marathon {
   /** What these masters answer instead. */
   readonly faults = new Map<Machine, 'closed' | '503'>()
@@ -40,7 +44,17 @@ export class Marathon {
       const tasks = world.apps.flatMap(({ tasks }) => tasks.filter(({ id }) => ids.includes(id)))
       world.trace.note('Marathon', 'kills for a move')
       world.onKill(tasks)
-      for (const task of tasks) task.end('TASK_KILLED')
+      for (const task of tasks) {
+        task.isEndedByRun = true
+        task.kill()
+      }
+    }
+    marathon.answerReadiness = url => {
+      const { hostname, port } = new URL(url)
+      const task = world.web.tasks[Number(port) - firstPort]
+      if (!task?.isLive || task.agent.node.address !== hostname || task.agent.isCutOff) return undefined
+      world.trace.note('a task', task.serves ? 'answers that it is ready' : 'answers that it is not ready')
+      return task.serves ? 200 : 503
     }
     marathon.resetDelay = id => {
       const waiting = world.apps
@@ -69,6 +83,11 @@ export class Marathon {
       this.#world.trace.note('Marathon', 'is away')
     }
     this.#zookeeperLeader = leader
+
+    // The results of its own checks are only in its memory.
+    for (const app of this.#world.apps)
+      if (this.works) app.runHttpChecks()
+      else for (const instance of app.instances) instance.health = undefined
   }
 
   #takeVersionOf(leader: Machine): void {
@@ -82,8 +101,11 @@ export class Marathon {
 }
 
 /** A task whose health check has no result yet is neither healthy nor unhealthy. */
-function describe({ name, wanted, tasks, traits, servingCount }: Service, cpus: number) {
-  const { check, holds, minimumHealthCapacity = 1 } = traits
+function describe(app: Service, cpus: number) {
+  const { name, wanted, tasks, instances, traits, servingCount } = app
+  const { check, holds, minimumHealthCapacity = 1, graceSeconds } = traits
+  const protocol = { health: 'MESOS_HTTP', http: 'HTTP' }[String(check)]
+  const aliveCount = instances.filter(({ health, tasks }) => health?.alive && tasks.at(-1)?.isLive).length
   const failure = tasks
     .filter(({ state }) => state === 'TASK_FAILED' || state === 'TASK_LOST')
     .toSorted((a, b) => (a.endedAt ?? 0) - (b.endedAt ?? 0))
@@ -93,9 +115,14 @@ function describe({ name, wanted, tasks, traits, servingCount }: Service, cpus: 
     instances: wanted,
     cpus,
     tasksRunning: tasks.filter(({ state }) => state === 'TASK_RUNNING').length,
-    tasksHealthy: check ? servingCount : 0,
+    tasksHealthy: { health: servingCount, http: aliveCount }[String(check)] ?? 0,
     tasksUnhealthy: 0,
-    healthChecks: check ? [{ protocol: 'MESOS_HTTP', gracePeriodSeconds: 300 }] : [],
+    healthChecks: protocol ? [{ protocol, gracePeriodSeconds: 300 }] : [],
+    readinessChecks: check === 'ready' ? [{ path: '/ready', portName: 'http' }] : [],
+    portDefinitions: [{ port: 0, name: 'http' }],
+    taskKillGracePeriodSeconds: graceSeconds,
+    versionInfo: { lastConfigChangeAt: getVersion(app) },
+    tasks: check === 'http' || check === 'ready' ? describeTasks(app) : [],
     upgradeStrategy: { minimumHealthCapacity, maximumOverCapacity: holds ? 0 : 1 },
     container: { type: 'MESOS', volumes: holds ? [{ containerPath: 'data', persistent: { size: 1 } }] : [] },
     lastTaskFailure: failure && {
@@ -104,7 +131,27 @@ function describe({ name, wanted, tasks, traits, servingCount }: Service, cpus: 
       state: failure.state,
       slaveId: failure.agent.node.idOnDisk,
       host: failure.agent.node.address,
-      timestamp: new Date(toEpochSeconds(failure.endedAt ?? 0) * 1000).toISOString(),
+      timestamp: toTimestamp(failure.endedAt ?? 0),
     },
   }
 }
+
+const versions = new WeakMap<Service, Map<number, string>>()
+
+/** A version is the same text each time, however the clocks round. */
+const getVersion = (app: Service): string =>
+  versions.getOrInsertComputed(app, () => new Map()).getOrInsertComputed(app.deployedAt, toTimestamp)
+
+/** A new task has the health result of its instance. */
+const describeTasks = ({ instances, tasks: allTasks }: Service) =>
+  instances.flatMap(({ tasks, health }) => {
+    const task = tasks.at(-1)
+    if (!task?.isLive) return []
+    return {
+      id: task.id,
+      host: task.agent.node.address,
+      ports: [firstPort + allTasks.indexOf(task)],
+      startedAt: task.runningSince === undefined ? null : toTimestamp(task.runningSince),
+      healthCheckResults: health ? [{ alive: health.alive, lastSuccess: toTimestamp(health.lastSuccess) }] : [],
+    }
+  })

@@ -49,6 +49,14 @@ const churns = {
 }
 export type Churn = keyof typeof churns
 
+export const webKinds = [
+  'has only a readiness check',
+  'has a check that Marathon runs',
+  'has no check',
+  'has a long grace period',
+] as const
+export type WebKind = (typeof webKinds)[number]
+
 export interface Command {
   readonly verb: 'upgrade' | 'restart' | 'maintain' | 'reinstall' | 'drain'
   readonly nodes: readonly string[]
@@ -66,11 +74,14 @@ export function busyScenarioOf(seed: number) {
   // Every fourth release is good. The others take turns, so that any 26 seeds in a row have every harm.
   const harm = seed % 4 === 0 ? undefined : harms[(seed - Math.floor(seed / 4)) % harms.length]
   const placement = new Random(seed, 'placement')
+  const kinds = new Random(seed, 'webKind')
   const drains = !harm && !auto && placement.chance(0.4)
   const packs = { web: placement.chance(0.65), db: placement.chance(0.2), store: placement.chance(0.1) }
   return {
     seed,
     packs,
+    /** Otherwise it has a check that Mesos runs, or serves at once. */
+    webKind: kinds.chance(0.5) ? kinds.pick(webKinds) : undefined,
     webCount: placement.pick([3, 3, 3, 8]),
     hasPods: placement.chance(0.5),
     masters: masters.length,

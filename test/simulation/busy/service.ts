@@ -14,8 +14,14 @@ export interface Traits {
   readonly packs?: boolean
   /** In the cluster file. */
   readonly policy?: 'must-return' | 'may-end'
-  readonly check?: 'health' | 'readiness'
-  /** From running to passing its check. */
+  /**
+   * Mesos runs `health` and `readiness`, and Marathon `http`. A task answers `ready` to whoever asks, which Marathon does
+   * only in a deployment.
+   */
+  readonly check?: 'health' | 'readiness' | 'http' | 'ready'
+  /** A task that is told to end takes so long. */
+  readonly graceSeconds?: number
+  /** From running to serving, also without a check. */
   readonly startSeconds?: number
   readonly minimumHealthCapacity?: number
   /** Its instances end for good when their tasks finish. */
@@ -31,9 +37,12 @@ export interface Instance {
   /** Each task ends by itself after so long. */
   lifeSeconds?: number
   backoffSeconds: number
+  /** Of Marathon's own check. It outlives the task, unless a check falls into the time without one. */
+  health?: { readonly alive: boolean; readonly lastSuccess: number } | undefined
 }
 
 const maxBackoffSeconds = 300
+export const httpCheckSeconds = 30
 
 export const serves = ({ tasks }: Instance): boolean => tasks.at(-1)?.serves === true
 
@@ -44,6 +53,8 @@ export class Service {
   /** Of all instances, also of those that are gone. */
   readonly tasks: Task[] = []
   readonly createdAt = nowInSeconds()
+  /** The time of its version. */
+  deployedAt = nowInSeconds()
   deletedAt: number | undefined
   hasScheduler = true
   /** Its tasks die soon after they start there. */
@@ -53,6 +64,7 @@ export class Service {
   readonly traits: Traits
   readonly #random: Random
   #instanceCount = 0
+  #checkedAt = 0
 
   constructor(traits: Traits, random: Random) {
     this.traits = traits
@@ -78,8 +90,21 @@ export class Service {
   }
 
   remove(instance: Instance): void {
-    instance.tasks.at(-1)?.end('TASK_KILLED')
+    instance.tasks.at(-1)?.kill()
     this.instances = this.instances.filter(other => other !== instance)
+  }
+
+  /** Marathon's own check, which goes through all instances at once. */
+  runHttpChecks(): void {
+    const now = nowInSeconds()
+    if (this.traits.check !== 'http' || now - this.#checkedAt < httpCheckSeconds) return
+    this.#checkedAt = now
+    for (const instance of this.instances) {
+      const task = instance.tasks.at(-1)
+      if (!task?.isLive) instance.health = undefined
+      else if (task.serves) instance.health = { alive: true, lastSuccess: now }
+      else if (task.state === 'TASK_RUNNING' && instance.health) instance.health = { ...instance.health, alive: false }
+    }
   }
 
   /** Marathon first kills what does not serve, and then the youngest. */
@@ -120,13 +145,13 @@ export class Service {
     const now = nowInSeconds()
     // An agent that restarts drops what it has not handed to an executor.
     if (!task.agent.isUp && task.runningSince === undefined) task.end('TASK_LOST')
-    if (!task.agent.isUp) return
+    if (!task.agent.isUp || task.state === 'TASK_KILLING') return
     if (task.runningSince === undefined && instance.fate === 'stays staging') return
     task.state = 'TASK_RUNNING'
     task.runningSince ??= now
     const age = now - task.runningSince
-    if (!this.traits.check || (instance.fate !== 'never serves' && age >= (this.traits.startSeconds ?? 0)))
-      task.servingSince ??= now
+    const isBroken = instance.fate === 'never serves' && this.traits.check !== undefined
+    if (!isBroken && age >= (this.traits.startSeconds ?? 0)) task.servingSince ??= now
     const isDoomed = this.crashesOn.has(task.agent) && age < 200
     if (age < (instance.lifeSeconds ?? (isDoomed ? (this.traits.startSeconds ?? 0) + 15 : Number.POSITIVE_INFINITY)))
       return
@@ -150,7 +175,7 @@ export class Service {
     const id = this.isApp
       ? `${this.name.slice(1).replaceAll('/', '_')}.instance-${uuid(instance.number)}._app.${instance.tasks.length + 1}`
       : `${this.name}-${instance.number}__${uuid(this.tasks.length)}`
-    const task = new Task(id, agent, last)
+    const task = new Task(id, agent, last, this.traits)
     instance.tasks.push(task)
     this.tasks.push(task)
   }

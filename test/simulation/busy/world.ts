@@ -7,7 +7,7 @@ import { Simulation } from '../upgrades/simulation.ts'
 import type { Trace } from '../upgrades/trace.ts'
 import { after, nowInSeconds } from '../upgrades/virtual-time.ts'
 import { Marathon } from './marathon.ts'
-import type { BusyScenario } from './scenario.ts'
+import type { BusyScenario, WebKind } from './scenario.ts'
 import { Service, type Traits } from './service.ts'
 import type { Task } from './task.ts'
 
@@ -15,6 +15,15 @@ export const ignoredGroup = '/preview'
 const stepSeconds = 5
 /** For so long Mesos lists a task that has ended. */
 const memorySeconds = 1200
+
+/** The apps whose tasks run long before they serve, or serve no longer long before they end. */
+const webKinds = {
+  'has only a readiness check': { check: 'ready', startSeconds: 90 },
+  'has a check that Marathon runs': { check: 'http', startSeconds: 25 },
+  'has no check': { startSeconds: 25 },
+  // Longer than the time limit.
+  'has a long grace period': { check: 'health', startSeconds: 25, graceSeconds: 360 },
+} as const satisfies Record<WebKind, Partial<Traits>>
 
 /** What is wrong with a node. */
 export interface Ailment {
@@ -57,7 +66,10 @@ export class World {
     this.#listenToTrace()
     this.marathon = new Marathon(this, random)
     this.#listFramework(this.cluster.fake.marathon.frameworkId ?? '', 'marathon', ({ isApp }) => isApp)
-    this.cluster.frameworks = { endTasks: agent => this.endTasks(agent), holdsDrain: () => false }
+    this.cluster.frameworks = {
+      endTasks: agent => (agent.power === 'on' ? this.#drain(agent) : this.endTasks(agent)),
+      holdsDrain: agent => this.#tasks.some(task => task.isLive && task.agent === agent),
+    }
     this.on('leads mesos', () => {
       this.unansweredAt = nowInSeconds()
       for (const task of this.#tasks) task.isForgottenByLeader ||= !task.isLive
@@ -67,7 +79,9 @@ export class World {
     const slowly = () => ({ startSeconds: random.pick([10, 60, 120, 180]) })
     const capacity = random.chance(0.25) && { minimumHealthCapacity: 0.5 }
     const health = random.chance(0.7) && ({ check: 'health', ...slowly() } as const)
-    this.web = this.addService({ name: '/shop/web', ...health, ...capacity, packs: packs.web }, scenario.webCount)
+    const checks = scenario.webKind ? webKinds[scenario.webKind] : health
+    this.web = this.addService({ name: '/shop/web', ...checks, ...capacity, packs: packs.web }, scenario.webCount)
+    if (scenario.webKind) this.trace.note('the app', scenario.webKind)
     const resident = { holds: 'volume', minimumHealthCapacity: random.pick([0, 1]) } as const
     this.db = this.addService({ name: '/shop/db', check: 'health', ...resident, ...slowly(), packs: packs.db }, 3)
     const readiness = random.chance(0.6) && ({ check: 'readiness', ...slowly() } as const)
@@ -112,6 +126,13 @@ export class World {
     for (const task of this.#tasks) if (task.agent === agent) task.end(state)
   }
 
+  #drain(agent: Machine): void {
+    for (const task of this.#tasks.filter(each => each.agent === agent && each.isLive)) {
+      task.isEndedByRun = true
+      task.kill()
+    }
+  }
+
   /** For instances of apps without volumes, which need one CPU each. */
   countFreeCpus(agent: Machine): number {
     return this.scenario.auto?.isNearlyFull ? 2 - this.countMovable(agent) : Number.POSITIVE_INFINITY
@@ -145,7 +166,7 @@ export class World {
     for (const task of this.#tasks) if (nowInSeconds() - (task.endedAt ?? Number.NaN) > memorySeconds) task.vanish()
     for (const agent of cluster.agents) {
       if (cluster.isUnreachable(agent)) this.endTasks(agent, 'TASK_LOST')
-      if (agent.drain === 'DRAINING' && agent.isUp) this.endTasks(agent)
+      if (agent.drain === 'DRAINING' && agent.isUp) this.#drain(agent)
     }
     const hasLeader = cluster.masters.some(({ node }) => node.mesos === 'leading')
     if (!hasLeader || !this.marathon.works) this.unansweredAt = nowInSeconds()
