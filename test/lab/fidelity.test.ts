@@ -394,7 +394,11 @@ describe('simulated services on loopback', unless(reason), () => {
     const id = textAt(parseJson((await ask(cluster.address('a1'), 5051, '/state')).text), 'id')
     const call = (type: string) =>
       ask(leader, 5050, '/api/v1', JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value: id } } }))
-    const hasTasksThere = async () => (await ask(leader, 8080, '/v2/apps?embed=apps.tasks')).text.includes(id)
+    // An instance that waits still shows its ended task, but without a time of start.
+    const hasTasksThere = async () => {
+      const tasks = listAt(parseJson((await ask(leader, 8080, '/v2/tasks')).text), 'tasks')
+      return tasks.some(task => textAt(task, 'slaveId') === id && textAt(task, 'startedAt') !== '')
+    }
     await until('Marathon counts tasks on a1', 20, hasTasksThere)
 
     await call('DRAIN_AGENT')
