@@ -74,6 +74,8 @@ export const memoryChangesSchema = z.object({
   services: changesOf(serviceRecordSchema),
   /** Whether an app's readiness checks can be asked, where the plan could not tell. */
   askable: changesOf(z.boolean()),
+  /** The names of the replacements that have failed a readiness check. They are asked until they pass. */
+  unready: changesOf(z.literal(true)),
   /** The services that have served on each canary during the soak. */
   soaked: changesOf(z.array(z.string())),
   /** Metronome's jobs. */
@@ -101,6 +103,7 @@ export const copyMemory = (memory?: RunMemory): RunMemory => ({
   apps: new Map(memory?.apps),
   services: new Map(memory?.services),
   askable: new Map(memory?.askable),
+  unready: new Map(memory?.unready),
   soaked: new Map(memory?.soaked),
   jobs: new Map(memory?.jobs),
   metronome: new Map(memory?.metronome),

@@ -101,7 +101,10 @@ function findReplacements(tasks: readonly ListedTask[], run: RunKnowledge | unde
     if (!seen.isApp || lastingIds.has(memory.tasks.get(seen.name)?.id ?? '')) return false
     return lackingApps.has(seen.service) || memory.services.get(getServiceKey(seen))?.lowest !== undefined
   })
-  const toAsk = replacements.filter(({ seen }) => appsHitByRun.has(seen.service) && askableApps.get(seen.service))
+  // An override ends the wait for a replacement, but does not make it ready.
+  const toAsk = replacements.filter(
+    ({ seen }) => (appsHitByRun.has(seen.service) && askableApps.get(seen.service)) || memory.unready.has(seen.name),
+  )
   return { replacements: new Set(replacements), toAsk: new Set(toAsk) }
 }
 

@@ -49,6 +49,8 @@ export interface ClusterSnapshot extends TaskSnapshot {
   readonly doubts: ReadonlyMap<string, Doubt>
   /** Marathon's launch queue. Empty unless an app lacks a task of the ledger. */
   readonly queue: readonly LaunchQueueEntry[]
+  /** The agents that Mesos lists as not connected. */
+  readonly absentNodes: ReadonlySet<NodeName>
   /** The agents that get no tasks. */
   readonly drainedNodes: ReadonlySet<NodeName>
 }
@@ -108,6 +110,7 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, run?: RunKnowledge)
     services,
     doubts,
     queue: await fetchQueueIfLacking(leader.marathon, services, watched),
+    absentNodes,
     drainedNodes,
   }
 }

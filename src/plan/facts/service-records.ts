@@ -1,6 +1,7 @@
 // Keeps what a run has seen of each service: its lowest count, its outages and its crashes. Pure.
 
 import type { RunMemory, ServiceRecord, WatchedTask } from '../memory.ts'
+import type { NodeName } from '../types.ts'
 import { type CrashRules, followCrashesOfApp } from './app-crashes.ts'
 import { getServiceName, type ServicesView } from './may-go-down.ts'
 import { countSpare, type Service } from './services.ts'
@@ -11,6 +12,7 @@ export type RecordRules = CrashRules
 interface Look extends ServicesView {
   readonly now: number
   readonly tasks: readonly SeenTask[]
+  readonly absentNodes: ReadonlySet<NodeName>
 }
 
 /** So many instances have served since the last look, of so many. */
@@ -56,7 +58,7 @@ export function followServices(before: RunMemory, look: Look, rules: RecordRules
 /** Returns the services that have lacked instances since the last look. */
 function findDips(
   before: RunMemory,
-  { ledger, missing, services }: Look,
+  { ledger, missing, services, absentNodes }: Look,
   tasksByKey: ReadonlyMap<string, readonly SeenTask[]>,
   { getStage }: RecordRules,
 ): ReadonlyMap<string, Dip> {
@@ -68,20 +70,13 @@ function findDips(
   const isAway = (task: WatchedTask & { readonly name: string }): boolean => {
     const own = listTasksOf(task).find(({ id, name }) => (task.id ? id === task.id : name === task.name))
     if (own?.outcome === 'running') return own.isEnding === true
+    // A new leader lists the tasks of an agent only once that has registered again.
+    if (!own && absentNodes.has(task.node) && !task.isDue) return false
     return isWorkedOn(task) || !wasDeployedAway(own, services.get(getServiceKey(task)))
   }
   const ended = missing.filter(task => (task.isApp || task.mustReturn) && isAway(task))
 
-  // A task can end and be replaced between two looks.
-  const hasLeft = (name: string, { id, node }: WatchedTask): boolean => {
-    const current = ledger.tasks.get(name)
-    return node !== '' && (current?.node !== node || (id !== undefined && current.id !== id))
-  }
-  const hasFailed = (task: WatchedTask): boolean =>
-    listTasksOf(task).some(({ id, outcome }) => id === task.id && outcome !== 'killed' && outcome !== 'running')
-  const replaced = [...before.tasks]
-    .filter(([name, task]) => hasLeft(name, task) && (isWorkedOn(task) || hasFailed(task)))
-    .map(([, task]) => task)
+  const replaced = listReplaced(before, ledger).filter(task => isWorkedOn(task) || hasFailed(task, listTasksOf(task)))
 
   const dips = new Map<string, Dip>()
   const crashing = listCrashingServices(ledger)
@@ -106,6 +101,27 @@ function findDips(
   }
   return dips
 }
+
+/** Returns the tasks that have ended and got a successor between two looks. An override or a scaling drops one without. */
+function listReplaced(before: RunMemory, after: RunMemory): readonly WatchedTask[] {
+  const isUnchanged = (name: string): boolean => {
+    const [old, current] = [before.tasks.get(name), after.tasks.get(name)]
+    if (!old || !current) return false
+    return old.node === current.node && (old.id === undefined || old.id === current.id)
+  }
+  const groupChanged = ({ tasks }: RunMemory) => {
+    const changed = [...tasks].filter(([name]) => !isUnchanged(name)).map(([, task]) => task)
+    return Map.groupBy(changed, getServiceKey)
+  }
+
+  const newcomers = groupChanged(after)
+  return [...groupChanged(before)].flatMap(([key, left]) =>
+    left.filter(({ node }) => node !== '').slice(0, newcomers.get(key)?.length ?? 0),
+  )
+}
+
+const hasFailed = ({ id }: WatchedTask, tasks: readonly SeenTask[]): boolean =>
+  tasks.some(task => task.id === id && task.outcome !== 'killed' && task.outcome !== 'running')
 
 const countMayServe = ({ instances }: Service): number => instances.filter(({ mayServe }) => mayServe).length
 

@@ -114,7 +114,7 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
         ...(ends && { ends }),
       })
       const services = followServices(before, { ...newest.snapshot, ...followed }, getRecordRules(run, now))
-      const ledger = { ...followed.ledger, services }
+      const ledger = { ...followed.ledger, services, unready: listUnready(newest.snapshot) }
       const changes = listMemoryChanges(memory, ledger)
       if (Object.keys(changes).length > 0) await run.remember?.(changes)
       return { ...newest, ...followed, ledger }
@@ -132,6 +132,9 @@ export function listAskableApps(run: GateRunInfo): ReadonlyMap<string, boolean> 
   for (const { id, isAskable } of listPlannedApps(run)) if (isAskable !== undefined) askable.set(id, isAskable)
   return askable
 }
+
+const listUnready = ({ doubts }: ClusterSnapshot): RunMemory['unready'] =>
+  new Map([...doubts].filter(([, doubt]) => doubt === 'not-ready').map(([name]) => [name, true]))
 
 const listOpenNodes = ({ nodesOut, touchedNodes }: RolloutProgress): ReadonlySet<NodeName> =>
   new Set(nodesOut.filter(node => touchedNodes.has(node)))

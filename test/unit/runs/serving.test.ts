@@ -115,6 +115,19 @@ describe('with a readiness check', () => {
     expect((await resumed.ask('agents/a1/tasks-return')).saw).toContain('1 not ready')
   })
 
+  test('an override does not make a replacement count, nor the result worse than it was', async () => {
+    const web = withWeb(readiness)
+    const run = await web.drain()
+    web.replace('a1')
+    await run.isBack()
+    run.override('agents/a1/tasks-return')
+    pass(100)
+
+    for (const _ of [1, 2]) expect(await run.isBack()).toMatchObject({ well: true })
+    expect(run.state.memory.tasks.size).toBe(2)
+    expect([...run.state.memory.services.values()]).toMatchObject([{ lowest: [2, 3] }])
+  })
+
   test('a new task of a deployment does not stand in before it is ready', async () => {
     const web = withWeb(readiness)
     const run = await web.drain()
@@ -241,6 +254,16 @@ describe('the result', () => {
     await run.isBack()
 
     expect(report(run)).toContain('Lowest seen 2 of 3: /web.')
+  })
+
+  test('does not count the tasks of an agent that a new leader still waits for', async () => {
+    const web = withWeb({})
+    const run = await web.drain()
+    web.tasks.splice(1, 1)
+    web.fake.agent('a2').awaited = true
+    await run.isBack()
+
+    expect(report(run)).not.toContain('Lowest')
   })
 
   test('does not count what a deployment has replaced without a gap, and then advises no backup', async () => {
