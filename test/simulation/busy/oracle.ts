@@ -216,7 +216,16 @@ export class Oracle {
         (inTurn.has(excuse) || (inTurn.size < scenario.limits.atMost - 1 && !!inTurn.add(excuse)))
       )
     }
-    for (const lack of this.#owed.withoutWaived(lacks.filter(lack => !isInTurn(lack)))) {
+    // An override may have meant any of a service's lacks, so each excuse may come first.
+    const findUnexcused = (candidates: readonly Lack[]) => {
+      inTurn.clear()
+      return candidates.filter(lack => !isInTurn(lack))
+    }
+    const [unexcused = []] = [
+      this.#owed.withoutWaived(findUnexcused(lacks)),
+      findUnexcused(this.#owed.withoutWaived(lacks)),
+    ].toSorted((a, b) => a.length - b.length)
+    for (const lack of unexcused) {
       if (mustReturn(lack.service) || hasEndedAfterTurn(lack)) fail('no node follows a missing task', describe(lack))
       else if (next?.node.role !== 'master' && nowInSeconds() - lack.since > lastingSeconds)
         fail('a lasting lack holds the agents', describe(lack))
