@@ -11,6 +11,7 @@ import { recordConnect } from './record/connect.ts'
 import { recordEnsemble } from './record/ensemble.ts'
 import { recordMaintenance } from './record/maintenance.ts'
 import { recordMembers } from './record/members.ts'
+import { recordMoves } from './record/moves.ts'
 import { recordPatching } from './record/patching.ts'
 import { createRecorder, pack, type Recorder } from './record/recorder.ts'
 import { recordRecovery } from './record/recovery.ts'
@@ -43,6 +44,7 @@ const recordings: Readonly<Record<Site, Recording>> = {
     record: recordPatching,
   },
   tasks: { lab: { masters: 1, agents: 2, s3: false, mesos: 'real' }, logName: 'made-tasks.log', record: recordTasks },
+  moves: { lab: { masters: 1, agents: 3, s3: false, mesos: 'real' }, logName: 'made-moves.log', record: recordMoves },
 }
 
 const [commit, ...named] = process.argv.slice(2)

@@ -53,6 +53,7 @@ const savedPlans: Readonly<Record<Site, readonly string[]>> = {
   members: ['restore-from-other-cluster.json', 'restore-with-brokers.json'],
   patching: ['upgrade-by-zones.json'],
   tasks: ['upgrade-with-tasks.json'],
+  moves: [],
 }
 
 describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
@@ -85,6 +86,7 @@ const unsavedPlans: Readonly<Partial<Record<Site, readonly string[]>>> = {
   members: ['configure-members', 'change-membership'],
   patching: ['maintain-nodes', 'free-disk', 'recover'],
   tasks: ['maintain-nodes'],
+  moves: ['drain-agents', 'maintain-nodes'],
 }
 
 describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the journals of %s, %s', (release, site) => {

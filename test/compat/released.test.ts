@@ -23,6 +23,7 @@ const versions: Readonly<Record<string, string>> = {
   '014e3005': '0.7.0',
   bc41e444: '0.8.0',
   '4cc0bf13': '0.9.0',
+  b1539d56: '0.10.0',
 }
 
 // The bundle, as it is installed, starts in a fraction of the sources' time.

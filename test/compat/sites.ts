@@ -9,5 +9,6 @@ export const sites = [
   'members',
   'patching',
   'tasks',
+  'moves',
 ] as const
 export type Site = (typeof sites)[number]

@@ -45,6 +45,29 @@ const recorded: Readonly<Record<string, { readonly survivor: string; readonly ev
       },
     ],
   },
+  b1539d56: {
+    survivor: 'job-2',
+    events: [
+      {
+        event: 'remembered',
+        changes: {
+          tasks: expect.arrayContaining([
+            ['task job-2 of db', { service: 'db', node: 'a2', holds: 'volume' }],
+            ['task job-1 of db', { service: 'db', node: 'a1', holds: 'volume', endsAfter: expect.any(Number) }],
+          ]),
+        },
+      },
+      {
+        event: 'remembered',
+        changes: {
+          services: expect.arrayContaining([
+            ['framework db', { name: 'db', lowest: [1, 2] }],
+            ['app /shop/queue', { name: '/shop/queue', lowest: [0, 1], isOut: true }],
+          ]),
+        },
+      },
+    ],
+  },
 }
 
 function readJournal(release: string, runs: string): Buffer {
