@@ -93,6 +93,15 @@ export const noDeploymentsGate = (timing: GateTiming, of?: readonly string[]): C
     timing,
   )
 
+/** @param targetVersion the version of DC/OS that an upgrade installs */
+export const groupByHasNumberGate = (timing: GateTiming, targetVersion?: string): CheckGate =>
+  gate(
+    'group-by-has-number',
+    'Marathon: no constraint would stop its launches',
+    { ask: 'group-by-has-number', ...(targetVersion !== undefined && { targetVersion }) },
+    { ...timing, steady: 0 },
+  )
+
 export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 
 interface BaselineExclusions {

@@ -425,6 +425,7 @@ export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask:
   },
   'marathon-recovered': { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 3 },
   'marathon-connected': { ask: 'marathon-connected', masters: ['m1'] },
+  'group-by-has-number': { ask: 'group-by-has-number', targetVersion: '2.2.1' },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 

@@ -17,6 +17,7 @@ import { backupHealthChecks } from './backups.ts'
 import { quickHealthChecks } from './default-checks.ts'
 import { electionHealthChecks } from './election.ts'
 import { oneReleaseHealthCheck } from './ensemble.ts'
+import { groupByHasNumberHealthCheck } from './group-by.ts'
 import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
 import { lossHealthChecks } from './losses.ts'
 import { maintenanceHealthChecks } from './maintenance.ts'
@@ -40,6 +41,7 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...quickHealthChecks,
   ...electionHealthChecks,
   { ...volumesKnownHealthCheck, needs: 'mesos' },
+  { ...groupByHasNumberHealthCheck, needs: 'marathon' },
   ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck, restoreFinishedHealthCheck]),
   { ...compareEveryZnodeHealthCheck, needs: 'shell' },
   ...markAllAsRequiringFeature('dcos', [

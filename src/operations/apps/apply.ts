@@ -15,6 +15,7 @@ import { refusedError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
+import { groupByAdvice } from '../../clients/marathon/group-by.ts'
 import { isWithinGroup, toAbsoluteAppId } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -26,6 +27,7 @@ import { riskNote } from '../../plan/risks.ts'
 import { describeEmptyFiles, fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from './deploy/compare.ts'
 import { findLeaveDataRisks } from './deploy/left-folders.ts'
+import { describeUndeployable, findUndeployableIds } from './deploy/refuse-group-by.ts'
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/side-by-side.ts'
 import { inspectUnchangedApps } from './deploy/unchanged-apps.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
@@ -87,7 +89,10 @@ export async function planAppsApply(
   const mode = group === undefined ? 'overwrite' : 'mirror'
   const deletedIds = comparedApps.flatMap(({ id, status }) => (status === 'surplus' ? id : []))
   const risks = group === undefined ? [] : findPruneRisks(desiredState, group, deletedIds)
-  const rejections = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
+  const appsToDeploy = selectAppsToDeploy(desiredApps, comparedApps, mode)
+  const undeployableIds = await findUndeployableIds(ctx, appsToDeploy)
+  if (undeployableIds.length > 0) throw refusedError(`${describeUndeployable(undeployableIds)}.`, groupByAdvice)
+  const rejections = predictMarathonRejections(appsToDeploy, liveApps, settings)
   const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { deployingIds, warning } = await inspectUnchangedApps(ctx, comparedApps)
   const { cluster: clusterIdentity } = ctx.file
@@ -111,7 +116,7 @@ export async function planAppsApply(
     remarks: [
       ...rejections,
       ...replacedApps.map(formatBlueGreenPlanNote),
-      ...(selectAppsToDeploy(desiredApps, comparedApps, mode).length > 0 ? [rollbackNote] : []),
+      ...(appsToDeploy.length > 0 ? [rollbackNote] : []),
     ],
   })
   const isUnknownGroup =

@@ -4,18 +4,22 @@ import { buildDeployAppsPlan, selectAppsToDeploy } from '../../../runbooks/deplo
 import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
+import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
 import { isTemporaryApp } from '../../clients/marathon/blue-green-labels.ts'
+import { groupByAdvice } from '../../clients/marathon/group-by.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { readLiveSchedulerZnodes } from '../../cluster/discovery/volumes.ts'
-import { addNotesFirst, type KeyNote } from '../../plan/notes.ts'
+import { toLoss } from '../../plan/losses.ts'
+import { addNotesFirst, alsoInReport, type KeyNote, type PlanNote } from '../../plan/notes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps, planGroupChanges, predictMarathonRejections } from '../apps/deploy/compare.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
+import { describeUndeployable, findUndeployableIds } from '../apps/deploy/refuse-group-by.ts'
 import { withVolumesOfDeletedApps } from '../apps/lost-volumes.ts'
 import { describeLowerCounts } from '../apps/lowering/assess.ts'
 import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
@@ -37,7 +41,9 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const { cluster } = ctx.file
   const groupChanges = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
   const liveSettings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
-  const appDiffs = compareApps(wanted, appsInGroup(liveState, groupId), liveSettings)
+  const allDiffs = compareApps(wanted, appsInGroup(liveState, groupId), liveSettings)
+  const leftOutIds = await findAppsToLeaveOut(ctx, manifest, selectAppsToDeploy(wanted, allDiffs, options.how))
+  const appDiffs = allDiffs.filter(({ id }) => !leftOutIds.includes(id))
   const targetNoun = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
   const toDeploy = selectAppsToDeploy(wanted, appDiffs, options.how)
   const plan = buildDeployAppsPlan(appDiffs, {
@@ -65,11 +71,35 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const redefined = toDeploy.filter(app => !isOnlyScaled(app))
   const running = redefined.filter(({ id }) => liveState.apps.some(app => app.id === id))
   const noted = addNotesFirst(plan, [
+    ...(leftOutIds.length > 0 ? [describeLeftOut(manifest, leftOutIds)] : []),
     ...(await checkOlderSettings(ctx, manifest, options, listSdkSchedulers(redefined))),
     ...(await findRedeployments(ctx, running)),
     ...(await describeLowerCounts(ctx, options.how === 'merge' ? [] : appDiffs)),
   ])
   return withVolumesOfDeletedApps(ctx, noted, liveState.apps)
+}
+
+/**
+ * Returns the apps that Marathon must not get. Nobody can correct them in a backup, so they don't keep the others from
+ * being restored.
+ * @throws DcosctlError REFUSED if there are no others
+ */
+async function findAppsToLeaveOut(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  apps: readonly AppOrPod[],
+): Promise<readonly string[]> {
+  const ids = await findUndeployableIds(ctx, apps)
+  if (ids.length === 0 || ids.length < apps.length) return ids
+  throw refusedError(`In ${manifest.backup}, ${describeUndeployable(ids)}.`, suggestCorrection(manifest))
+}
+
+const suggestCorrection = ({ backup }: Manifest): Suggestion =>
+  suggest`${groupByAdvice}, and deploy that with \`dcosctl apps apply\`. Get the definitions with:  dcosctl backup extract ${backup} marathon --to FOLDER`
+
+function describeLeftOut(manifest: Manifest, ids: readonly string[]): PlanNote {
+  const text = prefixSuggestion(`Not restored: ${describeUndeployable(ids)}. In a file, `, suggestCorrection(manifest))
+  return { ...alsoInReport(text), topic: 'loss', losses: [toLoss('the apps that are not restored', ids)] }
 }
 
 async function checkOlderSettings(

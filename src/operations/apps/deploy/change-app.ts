@@ -20,6 +20,7 @@ import { lowerInSteps } from '../lowering/lower-in-steps.ts'
 import { assessRollback, performRollback } from '../lowering/roll-back.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
+import { assertDeployable } from './refuse-group-by.ts'
 
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was: versionAtPlan }, ctx) {
@@ -85,6 +86,7 @@ async function switchToVersion(
   if (lowering) return lowerInSteps(ctx, lowering, { within }, stepContext)
 
   const { marathon } = await findMarathonLeader(ctx)
+  await assertDeployable(ctx, { kind: 'app', id, definition: await fetchDefinitionAtVersion(marathon, id, version) })
   stepContext.log(`deployment ${await switchAppToStoredVersion(marathon, id, version)}`)
 }
 

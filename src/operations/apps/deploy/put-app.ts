@@ -28,6 +28,7 @@ import { isOutageAccepted, lowerInSteps } from '../lowering/lower-in-steps.ts'
 import { assessRollback, performRollback } from '../lowering/roll-back.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
 import { formatPackageNameAndVersion, loadDesiredApp } from './load-definition.ts'
+import { assertDeployable, describeUndeployable, findUndeployableIds } from './refuse-group-by.ts'
 import { addSdkPlanState } from './sdk-plans.ts'
 import { hasSdkPlans, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
@@ -106,6 +107,7 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
 
   const state = await readState(action, ctx)
   const { marathon, settings, wanted, current, changedFields } = state
+  if (changedFields.length > 0) await assertDeployable(ctx, { kind, id, definition: wanted })
   const scaling = { kind, id, newCount: getInstanceCount(kind, wanted) }
   const [lowering] = await assessLowerings(ctx, needsOnlyScaling(action, state) ? [scaling] : [])
 
@@ -150,7 +152,7 @@ const describeSource = ({ source }: PutApp): string =>
  * @throws Error that says what was done
  */
 export async function rollBackStalledDeploymentAndThrow(
-  { was, within }: Pick<PutApp, 'was' | 'within'>,
+  action: Pick<PutApp, 'kind' | 'id' | 'was' | 'within' | 'after'>,
   ownDeploymentId: string | undefined,
   error: unknown,
   ctx: ClusterContext,
@@ -163,8 +165,14 @@ export async function rollBackStalledDeploymentAndThrow(
   )
     throw error
 
+  const { id, was, within } = action
+  if (await wasUndeployable(action, ctx))
+    throw new OperationError(
+      `${error.progressMessage}. It is not rolled back: in its earlier version, ${describeUndeployable([id])}. If Marathon starts no tasks, have it fail over with \`dcos marathon leader delete\`. \`dcosctl run resume\` waits for the deployment`,
+    )
+
   const rollback = await assessRollback(ctx, ownDeploymentId, was ?? undefined)
-  const outage = rollback.lowerings.find(({ id, isOutage }) => isOutage && !isOutageAccepted(id, stepContext))
+  const outage = rollback.lowerings.find(({ isOutage }) => isOutage && !isOutageAccepted(id, stepContext))
   if (outage)
     throw new OperationError(
       `${error.progressMessage}. It is not rolled back: ${describeOutage(outage)} Make room, and \`dcosctl run resume\` waits for it. To end it anyway, use \`dcosctl apps cancel\` with \`--accept ${getAppOutageRisk(outage.id)}\``,
@@ -177,6 +185,17 @@ export async function rollBackStalledDeploymentAndThrow(
     ? `${count.id} is back at ${formatCount(count.newCount, 'instance')}`
     : "Marathon rolls it back, which can restart the app's tasks"
   throw new OperationError(`${error.progressMessage}. ${outcome}`)
+}
+
+async function wasUndeployable(
+  { kind, id, was, after }: Pick<PutApp, 'kind' | 'id' | 'was' | 'after'>,
+  ctx: ClusterContext,
+): Promise<boolean> {
+  // In a blue-green deployment, the rollback returns to an app without instances.
+  if (was === null || after !== undefined) return false
+  const { marathon } = await findMarathonLeader(ctx)
+  const definition = await fetchDefinitionAtVersion(marathon, id, was, kind).catch(() => undefined)
+  return definition !== undefined && (await findUndeployableIds(ctx, [{ kind, id, definition }])).length > 0
 }
 
 async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {

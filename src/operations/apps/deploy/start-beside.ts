@@ -14,6 +14,7 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { loadDesiredApp } from './load-definition.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion, rollBackStalledDeploymentAndThrow } from './put-app.ts'
+import { assertDeployable } from './refuse-group-by.ts'
 import { buildTemporaryBlueGreenDefinition, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
 export const startBesideHandler: ActionHandler<'start-beside'> = {
@@ -34,12 +35,13 @@ export const startBesideHandler: ActionHandler<'start-beside'> = {
     const { marathon, settings, old, current: newLiveApp, desiredSpec, underWay } = await readState(action, ctx)
     let deploymentId: string | undefined
     if (!newLiveApp && underWay.length === 0) {
+      await assertDeployable(ctx, { kind: 'app', id: oldAppId, definition: desiredSpec })
       const labeledDefinition = labelAsNewerForMarathonLb(desiredSpec, old, new Date())
       deploymentId = await createOrReplaceAppOrPod(marathon, 'app', labeledDefinition, undefined, settings)
     }
     if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-      rollBackStalledDeploymentAndThrow({ was: null, within: action.within }, deploymentId, error, ctx, stepContext),
+      rollBackStalledDeploymentAndThrow({ ...action, was: null }, deploymentId, error, ctx, stepContext),
     )
     const { current: startedApp } = await readState(action, ctx)
     if (!startedApp) throw new OperationError(`${id} is not there: its deployment was rolled back`)

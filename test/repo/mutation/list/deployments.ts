@@ -14,6 +14,8 @@ const guardsIn =
 
 const steps = guardsIn('operations/apps/lowering/lower-in-steps.ts', 'operations/apps/lowering/lowering')
 const assess = guardsIn('operations/apps/lowering/assess.ts', 'operations/apps/lowering/lowering')
+const groupBy = guardsIn('operations/apps/deploy/refuse-group-by.ts', 'operations/apps/group-by')
+const groupByGate = guardsIn('cluster/gates/group-by.ts', 'operations/apps/group-by')
 const leftData = guardsIn('operations/apps/left-data.ts', 'operations/apps/left-data')
 
 export const deploymentMutations: readonly Mutation[] = [
@@ -21,6 +23,9 @@ export const deploymentMutations: readonly Mutation[] = [
   steps('stalled-step', 'No step follows one that has not healed.', 'else if (!mayGoDown &&', 'else if (false &&'),
   steps('scaled-by-others', "Steps don't undo another's scaling.", '!== expectedCount', '< 0'),
   assess('lowering-outage', 'An outage by a lower count needs its name.', 'if (isOutage)', 'if (false)'),
+  groupBy('group-by-plan', 'No plan deploys GROUP_BY without a number.', 'Launches(apps,', 'Launches([],'),
+  groupBy('group-by-step', 'No step deploys GROUP_BY without a number.', 'ids.length === 0', 'true'),
+  groupByGate('group-by-target', "An upgrade asks about its target's Marathon.", 'targetVersion === undefined', 'true'),
   leftData(
     'silent-agent',
     'A folder is local unless its agent says otherwise.',

@@ -1,4 +1,5 @@
 // Rules about instances and deployments.
+import { findGroupByWithoutNumber, groupByAdvice } from '../../../../clients/marathon/group-by.ts'
 import { isHostnameField } from '../constraints.ts'
 import { findAgentsThatFitOneInstance } from '../placement.ts'
 import { type LintRule, singleLintProblem } from '../rule.ts'
@@ -92,5 +93,18 @@ export const noSpareAgentForDeploymentRule: LintRule = {
         ? 'set minimumHealthCapacity to 0, so that the old version stops first'
         : 'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
     )
+  },
+}
+
+/** Also warns on an older Marathon, since the next upgrade would bring the fault. */
+export const groupByWithoutNumberRule: LintRule = {
+  id: 'group-by-without-number',
+  severity: 'warning',
+  why: 'Since DC/OS 2.1.2, Marathon divides by zero when it starts such an app. It then starts no task of any app until it fails over.',
+  find: ({ kind, top }) => {
+    const constraint = findGroupByWithoutNumber(kind, top)
+    if (!constraint) return []
+    const message = 'GROUP_BY has no number. Since DC/OS 2.1.2, that stops Marathon from starting any task.'
+    return singleLintProblem(constraint, message, groupByAdvice)
   },
 }

@@ -2,7 +2,12 @@
 
 import type { LintRule, LintRuleInfo } from '../rule.ts'
 import { noAgentFitsRule } from './agents.ts'
-import { deploymentStopsAllInstancesRule, noSpareAgentForDeploymentRule, singleInstanceRule } from './deployment.ts'
+import {
+  deploymentStopsAllInstancesRule,
+  groupByWithoutNumberRule,
+  noSpareAgentForDeploymentRule,
+  singleInstanceRule,
+} from './deployment.ts'
 import { deprecatedUrisFieldRule, relativeIdRule } from './fields.ts'
 import { healthCheckKillsTooSoonRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
 import { hostFolderLeftBehindRule, hostFolderSharedRule } from './host-folders.ts'
@@ -27,6 +32,7 @@ import {
 export const riskLintRules: readonly LintRule[] = [
   noAgentFitsRule,
   noSpareAgentForDeploymentRule,
+  groupByWithoutNumberRule,
   deploymentStopsAllInstancesRule,
   singleInstanceRule,
   hostFolderLeftBehindRule,
