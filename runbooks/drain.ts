@@ -11,7 +11,7 @@ import { changeNote, type KeyNote, stopNote, toPlanNotes, wayBackNote } from '..
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, GateTiming, LanePart, NodeName } from '../src/plan/types.ts'
 import { oneNodeAtATime, resumablePlanFields } from './common.ts'
-import { agentActiveGate, mesosRegistryWritableGates } from './gates.ts'
+import { agentActiveGate, groupByHasNumberGate, mesosRegistryWritableGates } from './gates.ts'
 import { describeRollout } from './rollout.ts'
 import { buildDrainParts, canDrainGate, tasksReturnGate } from './tasks.ts'
 
@@ -69,6 +69,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
           { ask: 'marathon-answers' },
           timeouts.cluster,
         ),
+        groupByHasNumberGate(timeouts.cluster),
         canDrainGate(agents, timeouts.cluster),
       ]),
       // Deactivate all agents first. Otherwise tasks could move to the next agent and be killed again.

@@ -81,6 +81,7 @@ export function preflight(it: Recording): void {
   it.gate('preflight/node-checks', 'on 3 of 3 nodes')
   it.gate('preflight/agents-registered', '4 active')
   it.gate('preflight/no-deployments', 'none')
+  it.gate('preflight/group-by-has-number', 'no app would stop its launches')
   it.gate('preflight/etcd-runs', 'it has not crashed or stopped')
   it.gate('preflight/hosts-ready', 'on 7 of 7 nodes')
   it.gate('preflight/masters-can-start', 'nothing speaks against it')

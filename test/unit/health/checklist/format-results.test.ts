@@ -58,7 +58,7 @@ describe('asking', () => {
       /^UNKNOWN +zookeeper-quorum(?:.|\n)*^FAILED +no-deployments +1 running, for \/pod$/m,
     )
     expect(failure?.message).toBe(
-      '1 of 13 checks failed on orchard: no-deployments.\n1 of 13 checks got no answer from orchard: zookeeper-quorum.',
+      '1 of 14 checks failed on orchard: no-deployments.\n1 of 14 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
     const noLogin = { id: 'no-login', nodes: ['m2'], says: '', next: [], explains: [] }

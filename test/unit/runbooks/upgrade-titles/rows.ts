@@ -364,6 +364,17 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ),
     noAnswer('Marathon does not list its deployments', 'did not answer', silence(masters, /^8080 \/v2\/deployments/)),
   ],
+  'preflight/group-by-has-number': [
+    isFalse(
+      "an app has GROUP_BY without a number, by which only the target's Marathon divides",
+      '/web',
+      ({ marathon }) => {
+        marathon.version = '1.10.26'
+        Object.assign(marathon.apps[0] ?? {}, { constraints: [['hostname', 'GROUP_BY']] })
+      },
+    ),
+    noAnswer('Marathon does not list its apps', 'did not answer', silence(masters, /^8080 \/v2\/apps/)),
+  ],
   'preflight/etcd-runs': [
     isFalse(
       'etcd has stopped on m2',
