@@ -9,6 +9,7 @@ import type { AppOrPodKind } from '../../../clients/marathon/rules/validate-and-
 import { endsRunningInstancesFirst, fetchWaitingCounts } from '../../../clients/marathon/waiting-instances.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import type { RunKnowledge } from '../../../cluster/discovery/serving-evidence.ts'
 import { fetchTaskSnapshot } from '../../../cluster/discovery/task-snapshot.ts'
 import { countSpare, type Service } from '../../../plan/facts/services.ts'
 import { getServiceKey } from '../../../plan/facts/task-ledger.ts'
@@ -45,11 +46,18 @@ export async function countWaitingInstances(ctx: ClusterContext): Promise<Readon
   return endsRunningInstancesFirst(info.version) ? fetchWaitingCounts(marathon) : new Map()
 }
 
-/** Returns undefined if there is no such app or pod. */
-export async function fetchAppInstances(ctx: ClusterContext, id: string): Promise<AppInstances | undefined> {
+/**
+ * Returns undefined if there is no such app or pod.
+ * @param run says which instances count only once they are ready
+ */
+export async function fetchAppInstances(
+  ctx: ClusterContext,
+  id: string,
+  run?: RunKnowledge,
+): Promise<AppInstances | undefined> {
   // Ask the queue first. An instance that starts in between then counts twice, which only makes a step smaller.
   const waitingCount = (await countWaitingInstances(ctx)).get(id) ?? 0
-  const { services, tasks } = await fetchTaskSnapshot(ctx)
+  const { services, tasks } = await fetchTaskSnapshot(ctx, run)
   const service = services.get(getServiceKey({ service: id, isApp: true }))
   if (!service) return undefined
 

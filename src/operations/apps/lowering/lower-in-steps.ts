@@ -10,7 +10,11 @@ import { getInstanceCount } from '../../../clients/marathon/definition.ts'
 import { resetLaunchDelay } from '../../../clients/marathon/kill-instances.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { tryReadinessChecks } from '../../../cluster/discovery/readiness.ts'
+import type { RunKnowledge } from '../../../cluster/discovery/serving-evidence.ts'
 import type { StepContext } from '../../../engine/ports.ts'
+import type { Service } from '../../../plan/facts/services.ts'
+import { copyMemory } from '../../../plan/memory.ts'
 import { getAppOutageRisk } from '../../../plan/risks.ts'
 import { isAccepted } from '../../../plan/types.ts'
 import {
@@ -58,8 +62,11 @@ export async function lowerInSteps(
   // An app that lacks instances may get them back, as after a crash between two steps. Only steps can wait for that.
   if (lowering.whyAtOnce && !mayGoDown) assertOutageIsAccepted(lowering, stepContext)
   const keptCount = mayGoDown ? countKeptInstances(lowering) : lowering.minServingCount
+
+  const run = await treatAllAsReplacements(ctx, service)
+  const within = options.within + (service.graceSeconds ?? 0) + (service.readyAfterSeconds ?? 0)
   const waitUntil = (isDone: (instances: AppInstances) => boolean) =>
-    waitForInstances(ctx, id, options.within, isDone, stepContext)
+    waitForInstances(ctx, { id, run, within }, isDone, stepContext)
 
   let count = service.wantedCount
   let { deploymentId } = options
@@ -69,7 +76,7 @@ export async function lowerInSteps(
       const instances = await waitUntil(now => now.service.wantedCount !== count || canLower(now, count, keptCount))
       if (canLower(instances, count, keptCount))
         nextCount = Math.max(newCount, findLowestSafeCount(instances, keptCount))
-      else if (!mayGoDown && instances.service.wantedCount === count) throw stalledError(lowering, instances, options)
+      else if (!mayGoDown && instances.service.wantedCount === count) throw stalledError(lowering, instances, within)
     }
     deploymentId = await changeCount(ctx, { ...lowering, newCount: nextCount }, count, deploymentId)
     stepContext.log(`${id}: from ${count} to ${nextCount} instances`)
@@ -85,6 +92,20 @@ export async function lowerInSteps(
     stepContext.log(`${id}: only ${last.service.servingCount} of ${newCount} are healthy`, 'warning')
 }
 
+/**
+ * Any instance may be the one that has just taken a free place, also after a crash of dcosctl. So each must pass its
+ * readiness check, or have run for a while if the app has no check. That holds for an app that has lost a task to a run.
+ */
+async function treatAllAsReplacements(ctx: ClusterContext, service: Service): Promise<RunKnowledge> {
+  const endedTask = { service: service.name, isApp: true, isDue: true, node: '' } as const
+  return {
+    memory: { ...copyMemory(), tasks: new Map([['', endedTask]]) },
+    openNodes: new Set(),
+    touchedNodes: new Set(),
+    askableApps: await tryReadinessChecks(ctx, [{ ...service, isIgnored: false }]),
+  }
+}
+
 const canLower = (instances: AppInstances, count: number, keptCount: number): boolean =>
   instances.service.servingCount > keptCount && findLowestSafeCount(instances, keptCount) < count
 
@@ -94,14 +115,13 @@ const canLower = (instances: AppInstances, count: number, keptCount: number): bo
  */
 async function waitForInstances(
   ctx: ClusterContext,
-  id: string,
-  within: number,
+  { id, run, within }: { readonly id: string; readonly run: RunKnowledge; readonly within: number },
   isDone: (instances: AppInstances) => boolean,
   { signal }: StepContext,
 ): Promise<AppInstances> {
   const ask = async (): Promise<AppInstances | string | undefined> => {
     signal.throwIfAborted()
-    return fetchAppInstances(ctx, id).catch(errorMessage)
+    return fetchAppInstances(ctx, id, run).catch(errorMessage)
   }
   const isLast = (answer: AppInstances | string | undefined): boolean =>
     answer === undefined || (typeof answer === 'object' && isDone(answer))
@@ -135,7 +155,7 @@ export async function changeCount(
   return deploymentId
 }
 
-const stalledError = ({ id, newCount }: Lowering, { service }: AppInstances, { within }: LoweringOptions): Error =>
+const stalledError = ({ id, newCount }: Lowering, { service }: AppInstances, within: number): Error =>
   new OperationError(
     `${id} stays at ${service.wantedCount} instances: after ${formatDuration(within)}, only ${service.servingCount} are healthy, and a lower count would end one of them. ` +
       `Make room for it or repair it, and then lower it to ${newCount} with \`dcosctl apps apply\`. To end healthy instances, add \`--accept ${getAppOutageRisk(id)}\``,

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import type { ServiceResponse } from '../../../../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
-import { type JsonObject, numberAt, objectAt } from '../../../../lab/services/json.ts'
+import { type JsonObject, listAt, numberAt, objectAt } from '../../../../lab/services/json.ts'
 import { withServices } from '../../../../utils/fake-apps.ts'
 import { type FakeTask, fakeContext } from '../../../../utils/fake-world.ts'
 
@@ -40,6 +40,7 @@ const startTicks = 10
 const endTicks = 5
 
 const isPod = (definition: JsonObject): boolean => 'containers' in definition
+const hasCheck = (definition: JsonObject): boolean => listAt(definition, 'healthChecks').length > 0 || isPod(definition)
 const countOf = (definition: JsonObject): number =>
   numberAt(isPod(definition) ? objectAt(definition, 'scaling') : definition, 'instances')
 const withoutCount = ({ instances: _, scaling: _scaling, version: _version, ...rest }: JsonObject): string =>
@@ -141,7 +142,12 @@ export class FullCluster {
       app.instances = app.instances.filter(({ endsAt = Number.POSITIVE_INFINITY }) => endsAt > this.#now)
       for (const instance of app.instances.slice(0, app.room)) instance.placedAt ??= this.#now
       for (const instance of this.#placed(id)) {
-        const statuses = [{ state: 'TASK_RUNNING', timestamp: 1, healthy: this.#passesCheck(instance) }]
+        // Without a check, only its age shows whether it serves.
+        const isUp = this.#passesCheck(instance)
+        const evidence = hasCheck(this.#current(id))
+          ? { timestamp: 1, healthy: isUp }
+          : { timestamp: isUp ? 1 : Date.now() / 1000 }
+        const statuses = [{ state: 'TASK_RUNNING', ...evidence }]
         const taskId = `${id.slice(1)}.instance-${instance.uuid}._app.1`
         this.#tasks.push({ id: taskId, slave_id: '68f22737-S0', state: 'TASK_RUNNING', statuses })
       }

@@ -73,6 +73,7 @@ describe('apps cancel of a scale-up without room', () => {
   test.each([
     ['an app', web],
     ['a pod', pod],
+    ['an app without any check', (instances: number) => web(instances, { healthChecks: [] })],
   ])('goes down in steps, as its plan says, for %s', async (_kind, define) => {
     const cluster = stuck(define(3), define(6), 3)
     const plan = await planCancel(cluster)
