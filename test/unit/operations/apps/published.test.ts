@@ -90,6 +90,7 @@ test('hardly any finding is wrong, and none of severity error', () => {
       "download-can-change": "1 right, 0 wrong",
       "download-from-one-machine": "1 right, 0 wrong",
       "download-without-checksum": "1 right, 0 wrong",
+      "group-by-without-number": "0 right, 0 wrong",
       "host-folder-left-behind": "0 right, 0 wrong",
       "host-folder-shared": "0 right, 0 wrong",
       "image-from-public-registry": "7 right, 0 wrong",

@@ -321,6 +321,10 @@ describe('the plan', () => {
     )
   })
 
+  test("asks whether an app would stop Marathon's launches", async () => {
+    expect(listChecks(await plan(cluster()))).toContainEqual({ ask: 'group-by-has-number' })
+  })
+
   test('checks the Docker of a master after its boot', async () => {
     const fake = fakeContext({ store: createDirectoryStore(scratch()) })
     expect(firstLane(await plan(fake, { agents: false, masters: true }))).toMatch(/reboot-node .*docker-supported/)

@@ -73,6 +73,7 @@ describe('the plan', () => {
          ? Mesos: one master leads (waits up to 2 min)
          ? Mesos: registrar logs recovered (waits up to 2 min)
          ? Marathon answers, to start apps elsewhere (waits up to 2 min)
+         ? Marathon: no constraint would stop its launches (waits up to 2 min)
          ? Mesos can drain a1 (waits up to 2 min)
 
       2. Drain the agents, one at a time

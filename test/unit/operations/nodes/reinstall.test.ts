@@ -13,7 +13,7 @@ import { extractTlsFiles } from '../../../../src/operations/nodes/reinstall/exhi
 import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/install-node.ts'
 import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { listActions } from '../../../../src/plan/types.ts'
+import { listActions, listChecks } from '../../../../src/plan/types.ts'
 import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
 import { holdToExpectedPlan } from '../../../../src/runs/saved-plan.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
@@ -126,6 +126,10 @@ describe('the plan', () => {
 
     expect(noteTexts(plan)).toContain('m2 gets another configuration than that of m3.')
     expect(JSON.stringify(plan)).toContain(running(ours).packages)
+  })
+
+  test("of an active agent asks whether an app would stop Marathon's launches", async () => {
+    expect(listChecks(await planOf(cluster(), 'a1'))).toContainEqual({ ask: 'group-by-has-number' })
   })
 
   test('leaves an agent drained that somebody else drained', async () => {

@@ -8,6 +8,7 @@ import type { StepContext } from '../../../../src/engine/ports.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { listChecks } from '../../../../src/plan/types.ts'
 import { withConsent } from '../../../utils/consent.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
@@ -54,6 +55,13 @@ describe('the plan', () => {
     const named = (...nodes: readonly string[]) => [{ baseline: { agents: nodes.map(node => ({ node })) } }]
     expect(compared(made)).toMatchObject(named('a1', 'a2', 'a3'))
     expect(compared(await plan(fakeContext({ agents: 3 }), 'a2'))).toMatchObject(named('a2'))
+  })
+
+  test("asks whether an app would stop Marathon's launches, unless it may be a repair", async () => {
+    const gate = { ask: 'group-by-has-number' }
+
+    expect(listChecks(await plan(fakeContext(), 'a1'))).toContainEqual(gate)
+    expect(listChecks(await plan(fakeContext(), 'm1'))).not.toContainEqual(gate)
   })
 
   test('the reason stands in it', async () => {
