@@ -21,7 +21,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'room/gpus',
     rule: 'An agent with free GPUs is no room for an app that wants none.',
-    file: 'src/operations/nodes/offer-demands.ts',
+    file: 'src/operations/capacity/offer-demands.ts',
     find: "behavior === 'unrestricted' ||",
     replace: 'true ||',
     tests: ['test/unit/operations/nodes/find-room.test.ts'],
@@ -29,7 +29,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'room/regions',
     rule: 'A remote region is no room for an app that names none.',
-    file: 'src/operations/nodes/offer-demands.ts',
+    file: 'src/operations/capacity/offer-demands.ts',
     find: 'if (localRegion === undefined) return []',
     replace: 'if (true) return []',
     tests: ['test/unit/operations/nodes/find-room.test.ts'],
@@ -37,7 +37,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'room/groups',
     rule: 'No instance is moved beyond the groups of GROUP_BY.',
-    file: 'src/operations/nodes/offer-demands.ts',
+    file: 'src/operations/capacity/offer-demands.ts',
     find: 'const isExact = number > 0',
     replace: 'const isExact = false',
     tests: ['test/unit/operations/nodes/find-room.test.ts'],
@@ -45,7 +45,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'room/largest-first',
     rule: 'The largest instances are counted first.',
-    file: 'src/operations/nodes/find-room.ts',
+    file: 'src/operations/capacity/find-room.ts',
     find: '=> compareBySize(a, b)',
     replace: '=> 0',
     tests: ['test/unit/operations/nodes/find-room.test.ts'],
