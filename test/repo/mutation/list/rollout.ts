@@ -24,7 +24,7 @@ export const rolloutMutations: readonly Mutation[] = [
     file: 'src/operations/capacity/offer-demands.ts',
     find: "behavior === 'unrestricted' ||",
     replace: 'true ||',
-    tests: ['test/unit/operations/nodes/find-room.test.ts'],
+    tests: ['test/unit/operations/capacity/find-room.test.ts'],
   },
   {
     name: 'room/regions',
@@ -32,7 +32,7 @@ export const rolloutMutations: readonly Mutation[] = [
     file: 'src/operations/capacity/offer-demands.ts',
     find: 'if (localRegion === undefined) return []',
     replace: 'if (true) return []',
-    tests: ['test/unit/operations/nodes/find-room.test.ts'],
+    tests: ['test/unit/operations/capacity/find-room.test.ts'],
   },
   {
     name: 'room/groups',
@@ -40,7 +40,7 @@ export const rolloutMutations: readonly Mutation[] = [
     file: 'src/operations/capacity/offer-demands.ts',
     find: 'const isExact = number > 0',
     replace: 'const isExact = false',
-    tests: ['test/unit/operations/nodes/find-room.test.ts'],
+    tests: ['test/unit/operations/capacity/find-room.test.ts'],
   },
   {
     name: 'room/largest-first',
@@ -48,7 +48,7 @@ export const rolloutMutations: readonly Mutation[] = [
     file: 'src/operations/capacity/find-room.ts',
     find: '=> compareBySize(a, b)',
     replace: '=> 0',
-    tests: ['test/unit/operations/nodes/find-room.test.ts'],
+    tests: ['test/unit/operations/capacity/find-room.test.ts'],
   },
   {
     name: 'rollout/fresh-answers',
