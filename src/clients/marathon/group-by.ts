@@ -15,7 +15,7 @@ const isAtLeast = (version: string, minimum: string): boolean =>
   compareNamesNaturally(version.replace(/^v/, ''), minimum) >= 0
 
 /** The division came with 1.11.18 (ddd6b19b1) and 1.10.34 (34bb771f2). DC/OS 2.1.2 has the latter, and 2.2.0 has 1.11.23. */
-function dividesByZero(release: Release): boolean {
+export function dividesIntoGroups(release: Release): boolean {
   if ('dcos' in release) return isAtLeast(release.dcos, '2.1.2')
   const { marathon } = release
   return isAtLeast(marathon, '1.11.18') || (isAtLeast(marathon, '1.10.34') && !isAtLeast(marathon, '1.11'))
@@ -40,7 +40,7 @@ export function listAppsThatStopLaunches(
   apps: readonly Pick<AppOrPod, 'kind' | 'id' | 'definition'>[],
   release: Release,
 ): readonly string[] {
-  if (!dividesByZero(release)) return []
+  if (!dividesIntoGroups(release)) return []
   return apps
     .filter(({ kind, definition }) => getInstanceCount(kind, definition) > 0)
     .filter(({ kind, definition }) => findGroupByWithoutNumber(kind, new DefinitionValueWithPath(definition)))

@@ -1,10 +1,10 @@
 // What an agent must have for Marathon to start an instance there.
 // Source: mesosphere/marathon ResourceMatcher.scala, PortsMatcher.scala and Constraints.scala.
 
+import { dividesIntoGroups } from '../../clients/marathon/group-by.ts'
 import type { AgentResourceAmounts } from '../../clients/mesos/agent-offers.ts'
 import type { FreeAgent } from '../../clients/mesos/free-resources.ts'
 import { type GpuBehavior, parseGpuBehavior } from '../../cluster/dcos/gpu-behavior.ts'
-import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createConstraintFilter, getAgentHostnameOrAttribute } from '../apps/lint/constraints.ts'
 import { isEnoughResource, resourceNames, sumResourceRequests } from '../apps/lint/placement.ts'
@@ -104,7 +104,8 @@ function createPeerTest(
       return agent => value !== '' || countPeers(agent) === peers.length
     case 'GROUP_BY': {
       const groupSizes = [...groups.values()].map(group => group.length)
-      const isExact = number > 0 && compareNamesNaturally(marathonVersion, exactGroupCountSince) >= 0
+      // Where Marathon divides the instances by the number, that is also a maximum.
+      const isExact = number > 0 && dividesIntoGroups({ marathon: marathonVersion })
       const mayGrow = isExact ? growExactGroups(groupSizes, number, wantedCount) : growSmallestGroup(groupSizes, number)
       return agent => mayGrow(countPeers(agent))
     }
@@ -112,9 +113,6 @@ function createPeerTest(
       return () => true
   }
 }
-
-/** From this Marathon on (DC/OS 2.1.2), the number of GROUP_BY is also a maximum. */
-const exactGroupCountSince = '1.10.34'
 
 /** Says whether a group of that size may get another instance. The size of a new group is 0. */
 type GroupTest = (size: number) => boolean

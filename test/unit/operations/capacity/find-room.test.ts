@@ -131,7 +131,7 @@ describe('hostname GROUP_BY', () => {
     },
   )
 
-  test.each(['1.9.136', '1.10.26'])('allows more groups in %s', async version => {
+  test.each(['1.9.136', '1.10.26', '1.11.17'])('allows more groups in %s', async version => {
     expect(await drainWith(inPairs, 3, version)).toMatchObject(fits)
   })
 
