@@ -81,6 +81,7 @@ const examples: Readonly<Record<string, readonly [bad: object, fine: object]>> =
     { constraints: [['hostname', 'UNIQUE']] },
     { constraints: [['hostname', 'UNIQUE']], upgradeStrategy: { minimumHealthCapacity: 0.5 } },
   ],
+  'group-by-without-number': [{ constraints: [['rack', 'GROUP_BY']] }, { constraints: [['rack', 'GROUP_BY', '2']] }],
   'deployment-stops-everything': [
     { upgradeStrategy: { minimumHealthCapacity: 0 } },
     { upgradeStrategy: { minimumHealthCapacity: 0.5 } },
