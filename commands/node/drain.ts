@@ -33,7 +33,7 @@ ${runExitCodesHelp}`
         'give each task at most this long to end by itself (default: as long as it asks for); some executors ignore it',
       helpValue: 'TIME',
     }),
-    accept: buildAcceptRiskFlags([...serviceRisks, 'leave-data:NAME', 'lose-volumes']).accept,
+    accept: buildAcceptRiskFlags([...serviceRisks, 'lose-volumes']).accept,
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
   }
 

@@ -32,7 +32,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...planAndRunFlags,
-    accept: buildAcceptRiskFlags(['empty-machine', ...serviceRisks, 'leave-data:NAME', 'lose-volumes']).accept,
+    accept: buildAcceptRiskFlags(['empty-machine', ...serviceRisks, 'lose-volumes']).accept,
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
     agent: Flags.option({
       options: ['private', 'public'] as const,
