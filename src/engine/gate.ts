@@ -24,6 +24,8 @@ interface GatePoll {
   wellSince?: number | undefined
   lastObserved?: string | undefined
   hasPassed?: boolean
+  /** The warning with which it has last passed. */
+  warning?: string | undefined
   trackFlaps?: ReturnType<typeof createFlapTracker>
   /** Those of the last poll that had any to tell. */
   differences?: readonly string[]
@@ -68,7 +70,7 @@ export async function watchGate(driver: RunDriver, gate: Gate, seconds: number):
     const stopReason = await pollOnce(driver, poll)
     if (stopReason || (isLastPoll && poll.hasPassed)) return stopReason
     await poll.countdown.wait(poll.hasPassed ? endMs - clock.monotonic() : undefined)
-    if (poll.hasPassed) poll = { gate, countdown: startCountdown(), hasPassed: true }
+    if (poll.hasPassed) poll = { gate, countdown: startCountdown(), hasPassed: true, warning: poll.warning }
   }
 }
 
@@ -91,13 +93,18 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const isOnlyWarning = (answer.onlyWarns || (answer.mayFlap && course === 'flapping')) && countdown.isOver()
   const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
   const isFine = verdict.well || isAccepted(gate, verdict, driver.state)
-  if (isFine && poll.hasPassed && !(verdict.well && verdict.differences)) return undefined
+  // A gate that has passed is still polled, and may find something new to say.
+  const hasNews = verdict.well && (verdict.differences || (verdict.warning && verdict.warning !== poll.warning))
+  if (isFine && poll.hasPassed && !hasNews) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
   const monotonicNowMs = driver.ports.clock.monotonic()
   poll.wellSince = isFine ? (poll.wellSince ?? monotonicNowMs) : undefined
   poll.hasPassed = msUntilSteady(poll, monotonicNowMs) <= 0
-  if (poll.hasPassed) await driver.record({ event: 'gate-passed', part: gateId, verdict })
+  if (poll.hasPassed) {
+    poll.warning = verdict.warning
+    await driver.record({ event: 'gate-passed', part: gateId, verdict })
+  }
   if (poll.hasPassed || isFine) {
     poll.lastObserved = undefined
     return undefined

@@ -42,7 +42,7 @@ export interface Instance {
 }
 
 const maxBackoffSeconds = 300
-export const httpCheckSeconds = 30
+const httpCheckSeconds = 30
 
 export const serves = ({ tasks }: Instance): boolean => tasks.at(-1)?.serves === true
 

@@ -28,6 +28,7 @@ test.each([
   ['a drained agent answers before the next zone begins', '3202'],
   ['a hook that is missing at the address of a gone agent is named', '5657'],
   ['Ctrl-C during a reboot waits until the agent answers', '11519'],
+  ['a machine that replaces an agent while the last check waits is named', '100'],
 ])('%s', async (_, seed) => {
   expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
 })

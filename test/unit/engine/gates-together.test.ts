@@ -46,6 +46,27 @@ test('four healthy gates take one steady time, and each passes under its own id'
   expect(first.told.flatMap(event => (event.event === 'gate-passed' ? [event.part] : []))).toEqual(names)
 })
 
+test('a gate that has passed journals a warning that it finds while another one waits, once', async () => {
+  const cluster = new FakeCluster(['m1'])
+  const workstation = new Workstation(cluster)
+  const answer = async ({ node }: { readonly node: string }): Promise<CheckVerdict> => {
+    const seconds = cluster.clock.monotonic() / 1000
+    return {
+      well: node === 'a' || seconds >= 30,
+      saw: node,
+      wanted: '',
+      ...(seconds >= 10 && { warning: `of ${node}` }),
+    }
+  }
+  const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'others-serve': answer } }
+  const waitFor = (node: string) => gate(node, { ask: 'others-serve', node }, { within: 60, every: 5, steady: 0 })
+
+  await executePlan(plan(stage('only', waitFor('a'), { ...waitFor('b'), guardsRollout: true })), 'run-1', ports)
+
+  const warnings = workstation.told.flatMap(event => (event.event === 'gate-passed' && event.verdict.warning) || [])
+  expect(warnings).toEqual(['of a', 'of b'])
+})
+
 test('they end at the first moment when all were healthy for the whole time', async () => {
   const trouble = fc.record({ gate: fc.constantFrom(...names), round: fc.nat(8) })
   await fc.assert(
