@@ -10,7 +10,7 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addNotes } from '../../plan/notes.ts'
+import { addNotes, stopNote } from '../../plan/notes.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-deployment.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
@@ -54,8 +54,9 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
   return createdIds.length === 0 ? noted : withVolumesOfDeletedApps(ctx, noted, await fetchLiveApps(ctx), createdIds)
 }
 
-const interruptionNote =
-  'The first step ends the deployment. If dcosctl is interrupted after that, lower the count the rest of the way with `dcosctl apps apply`.'
+const interruptionNote = stopNote(
+  'The first step ends the deployment. If dcosctl is interrupted after that, lower the count the rest of the way with `dcosctl apps apply`.',
+)
 
 export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
   /**
