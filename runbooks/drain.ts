@@ -56,7 +56,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
     accepted: [],
     notes: toPlanNotes([
       ...listDrainNotes(options),
-      ...(options.outages.notes.length === 0 ? [stopNote(`No task serves on ${agentNamesText}.`)] : []),
+      ...(options.outages.notes.length === 0 ? [stopNote(`No task that counts runs on ${agentNamesText}.`)] : []),
       ...(options.reason === null ? [] : [`Reason: ${options.reason}`]),
       wayBackNote("Mesos can't cancel a drain. The agents get no tasks until you activate them."),
     ]),

@@ -16,6 +16,7 @@ const appSchema = z.looseObject({
   lastTaskFailure: z
     .object({
       taskId: z.string().default(''),
+      state: z.string().default(''),
       /** Null in Marathon 1.5 to 1.8 if it is not known (mesosphere/marathon api/v2/json/Formats.scala). */
       slaveId: z.string().nullish(),
       host: z.string().default(''),

@@ -190,6 +190,8 @@ async function fetchForgottenTasks(
 const listForgottenFailures = (apps: readonly AppHealth[], listedIds: ReadonlySet<string>): readonly SeenTask[] =>
   apps.flatMap(({ id: service, app: { lastTaskFailure: failure } = {} }) => {
     if (!failure || listedIds.has(failure.taskId)) return []
+    // Mesos drops a launch whose offer it has taken back, as when the agent is deactivated. That task has never run.
+    if (failure.state === 'TASK_DROPPED') return []
     const time = Date.parse(failure.timestamp) / 1000 || 0
     const times = { startedAt: time, changedAt: time }
     return {

@@ -88,7 +88,8 @@ export function describeImpact({ service, lost, lostCount, size, spare, downCoun
   const lackCount = service.holds ? downCount : displacedCount
   const lack = lackCount > 0 ? `, lacks ${lackCount} already${service.holds ? '' : ' for want of an active agent'}` : ''
   const isBeyond = lostCount + lackCount > spare && (service.holds || service.kind !== 'framework')
-  return `${name} loses ${lostCount} of ${formatCount(size, unit)} ${where}${lack}${isBeyond ? `, and can spare ${spare}` : ''}`
+  const total = formatCount(size, size < service.wantedCount && service.kind !== 'framework' ? `serving ${unit}` : unit)
+  return `${name} loses ${lostCount} of ${total} ${where}${lack}${isBeyond ? `, and can spare ${spare}` : ''}`
 }
 
 function describeOutcome({ impact, needs, obstacle, isAwaited, otherTurnCount = 0 }: Outcome): string {

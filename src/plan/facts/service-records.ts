@@ -15,6 +15,9 @@ interface Look extends ServicesView {
   readonly absentNodes: ReadonlySet<NodeName>
 }
 
+/** A task that was killed before that may be the work of an earlier run. */
+const justNowSeconds = 60
+
 /** So many instances have served since the last look, of so many. */
 interface Dip {
   readonly lowest: readonly [serving: number, of: number]
@@ -58,7 +61,7 @@ export function followServices(before: RunMemory, look: Look, rules: RecordRules
 /** Returns the services that have lacked instances since the last look. */
 function findDips(
   before: RunMemory,
-  { ledger, missing, services, absentNodes }: Look,
+  { now, ledger, missing, services, absentNodes }: Look,
   tasksByKey: ReadonlyMap<string, readonly SeenTask[]>,
   { getStage }: RecordRules,
 ): ReadonlyMap<string, Dip> {
@@ -95,7 +98,8 @@ function findDips(
   // The ledger does not have the young tasks of an app that has crashed, but a drain ends them too.
   for (const key of crashing) {
     const service = services.get(key)
-    const wasDrained = tasksByKey.get(key)?.some(task => task.outcome === 'killed' && isWorkedOn(task))
+    const isJustKilled = ({ outcome, changedAt }: SeenTask) => outcome === 'killed' && now - changedAt < justNowSeconds
+    const wasDrained = tasksByKey.get(key)?.some(task => isJustKilled(task) && isWorkedOn(task))
     if (!service || service.kind === 'framework' || service.isIgnored || !wasDrained || dips.has(key)) continue
     dips.set(key, { lowest: [countMayServe(service), service.wantedCount], isOutage: false })
   }

@@ -96,6 +96,19 @@ describe('after an earlier drain', () => {
     expect(listMissingAcceptances(await drain(fake, 'a2'))).toEqual([])
   })
 
+  test('a launch that Mesos has dropped is no crash, so young instances still count', async () => {
+    const { fake, getApp, tasks } = drained(0.6)
+    const timestamp = new Date(Date.now() - 20_000)
+    for (const task of tasks) task.statuses = [{ state: 'TASK_RUNNING', timestamp: Date.now() / 1000 - 10 }]
+    getApp('/consul').lastTaskFailure = {
+      taskId: 'consul.1',
+      state: 'TASK_DROPPED',
+      timestamp: timestamp.toISOString(),
+    }
+
+    expect(listMissingAcceptances(await drain(fake, 'a2'))).toEqual(['app-outage:/consul'])
+  })
+
   test('any app keeps its last instance', async () => {
     const { fake, end } = drained(1)
     end('/consul', 'a3', 'TASK_KILLED')
