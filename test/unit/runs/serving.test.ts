@@ -212,11 +212,14 @@ describe('without any check', () => {
     const web = withWeb({})
     const run = await web.drain()
     for (const node of ['a1', 'a2', 'a3']) web.end('/web', node, 'TASK_KILLED')
-    await run.ask('agents/a1/drain-can-lose-tasks')
-    run.override('agents/a1/drain-can-lose-tasks')
+    await run.isBack()
+    run.override('agents/a1/tasks-return')
     for (const node of ['a1', 'a1', 'a1']) web.start('/web', node)
 
-    expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: false })
+    expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({
+      well: false,
+      saw: expect.stringContaining('/web loses'),
+    })
   })
 })
 
