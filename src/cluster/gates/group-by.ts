@@ -51,5 +51,14 @@ export async function judgeGroupBy(ctx: ClusterContext, targetVersion?: string):
  * A waiting instance keeps its old definition, and would stop the next leader too. A deployment with a lower count ends
  * those first (mesosphere/marathon TaskReplaceActor.scala).
  */
-const suggestRevival = (waitingIds: readonly string[]): Suggestion =>
-  suggest`${groupByAdvice}. In ${formatFullList(waitingIds)}, also lower the count to the instances that run, and stop any deployment with \`dcosctl apps cancel --stop\`. Deploy that with \`dcosctl apps apply\`, and while it waits, have Marathon fail over:  dcos marathon leader delete`
+function suggestRevival(waitingIds: readonly string[]): Suggestion {
+  const cancels = waitingIds.map(id => `\`dcosctl apps cancel --stop ${id}\``)
+  const steps = [
+    `(1) ${groupByAdvice}, and lower the count of ${formatFullList(waitingIds)} to the instances that run, if need be to 0`,
+    `(2) stop any deployment with ${formatFullList(cancels)}`,
+    '(3) deploy the file with `dcosctl apps apply`',
+    '(4) have Marathon fail over, whether or not that still waits',
+    '(5) deploy the whole count again',
+  ]
+  return suggest`${steps.join('; ')}. The fail-over:  dcos marathon leader delete`
+}

@@ -58,7 +58,7 @@ export function createOfferMatcher(
     filters.map(([constraint, allows]) => {
       const fitsBesidePeers = createPeerTest(constraint, peers, wantedCount, rules.version)
       return {
-        reason: `no other agent meets its constraint ${constraint.field}:${constraint.operator}`,
+        reason: `no other agent meets its constraint ${formatConstraint(constraint)}`,
         isMetBy: agent => allows(agent) && fitsBesidePeers(agent),
       }
     })
@@ -207,3 +207,7 @@ function listHostPorts({ top }: NormalizedAppOrPod): readonly number[] {
   ]
   return ports.flatMap(({ number }) => number || [])
 }
+
+/** Keeps a number, since GROUP_BY without one is another constraint. Other values can be long patterns. */
+const formatConstraint = ({ field, operator, value = '' }: PlacementConstraint): string =>
+  /^\d+$/.test(value) ? `${field}:${operator}:${value}` : `${field}:${operator}`

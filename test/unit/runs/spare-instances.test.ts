@@ -76,7 +76,7 @@ describe('the plan', () => {
     ['the port 80 free', { container: { portMappings: [{ hostPort: 80 }] } }],
     ['its constraint hostname:LIKE', { constraints: [['hostname', 'LIKE', '127.0.0.21']] }],
     ['its constraint hostname:CLUSTER', { constraints: [['hostname', 'CLUSTER']] }],
-    ['its constraint rack:MAX_PER', { constraints: [['rack', 'MAX_PER', '3']] }],
+    ['its constraint rack:MAX_PER:3', { constraints: [['rack', 'MAX_PER', '3']] }],
   ])('needs the name of an app that no other agent has %s for', async (reason, definition) => {
     const { fake, add, getApp } = cluster()
     for (const agent of fake.agents) agent.placement = { attributes: {} }

@@ -100,6 +100,8 @@ describe('the check and the gate', () => {
 
     expect(verdict.saw).toContain('so Marathon starts no task of any app')
     expect(verdict.remedy).toContain('dcos marathon leader delete')
+    expect(verdict.remedy).toContain('dcosctl apps cancel --stop /')
+    expect(verdict.remedy).toContain('deploy the whole count again')
   })
 
   test("pass on an older Marathon, unless an upgrade's target divides", async () => {

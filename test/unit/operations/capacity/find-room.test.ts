@@ -125,7 +125,7 @@ describe('hostname GROUP_BY', () => {
     'holds an app on its agent in %s, until the drain ends all there',
     async version => {
       expect(await drainWith(inPairs, 3, version)).toMatchObject({
-        ...isStuck('hostname:GROUP_BY until all of them have ended'),
+        ...isStuck('hostname:GROUP_BY:3 until all of them have ended'),
         isStranded: false,
       })
     },
