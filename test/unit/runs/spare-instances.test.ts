@@ -241,6 +241,18 @@ describe('the run', () => {
     },
   )
 
+  test('waits the whole five minutes for them, although the time limit is shorter', async () => {
+    const { fake, add, start, end, getApp } = cluster()
+    fake.ctx.file.patience.agent.within = '30s'
+    add('/young', ['a1'], {}, 15)
+    end('/young', 'a1')
+    for (const node of ['a1', 'a1', 'a1']) start('/young', node)
+    getApp('/young').instances = 3
+    const run = fakeRun(fake, await drain(fake, ['a1']))
+
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, extraSeconds: 275 })
+  })
+
   test('an app with one instance that has crashed lately needs its acceptance, and is then not waited for', async () => {
     const { fake, add, start, end } = cluster()
     add('/young', ['a1'], {}, 15)
