@@ -84,17 +84,21 @@ function findReplacements(tasks: readonly ListedTask[], run: RunKnowledge | unde
   if (!run) return { replacements: new Set<ListedTask>(), toAsk: new Set<ListedTask>() }
   const { memory, openNodes, touchedNodes, askableApps } = run
   const running = tasks.filter(({ task }) => task.outcome === 'running')
-  const killedIds = new Set(
-    tasks.filter(({ task }) => task.outcome === 'killed' || task.isEnding).map(({ task }) => task.id),
-  )
+  const killed = tasks.filter(({ task }) => task.outcome === 'killed' || task.isEnding).map(({ seen }) => seen)
+  const killedIds = new Set(killed.map(({ id }) => id))
 
   const watched = [...memory.tasks.values()].filter(({ isApp }) => isApp)
   const lastingIds = new Set(running.filter(({ task }) => !task.isEnding).map(({ task }) => task.id))
   const ended = watched.filter(({ id = '' }) => !lastingIds.has(id))
   const wasEndedByRun = ({ id = '', isDue, node }: WatchedTask): boolean =>
     isDue === true || openNodes.has(node) || (touchedNodes.has(node) && !killedIds.has(id))
-  const lackingApps = new Set(ended.map(({ service }) => service))
-  const appsHitByRun = new Set(ended.filter(wasEndedByRun).map(({ service }) => service))
+  // The ledger does not have the tasks of a new app, but a move ends them too.
+  const watchedApps = new Set(watched.map(({ service }) => service))
+  const unwatched = killed.filter(
+    ({ isApp, service, node }) => isApp && !watchedApps.has(service) && openNodes.has(node),
+  )
+  const lackingApps = new Set([...ended, ...unwatched].map(({ service }) => service))
+  const appsHitByRun = new Set([...ended.filter(wasEndedByRun), ...unwatched].map(({ service }) => service))
 
   const replacements = running.filter(({ seen }) => {
     // The ledger has the id of only one of a pod's tasks.

@@ -247,6 +247,26 @@ describe('on a nearly full cluster', () => {
   })
 })
 
+test('an app that is too new for the ledger also gets time for each replacement', async () => {
+  const { fake, add, start, tasks, getApp } = cluster()
+  const run = fakeRun(fake, await drain(fake, 'a1'))
+  await run.ask('agents/a1/can-lose-tasks')
+  add('/new', ['a1', 'a1', 'a1'], {}, 60)
+  const killSeconds: number[] = []
+  fake.marathon.onKill = ([id]) => {
+    killSeconds.push(Date.now() / 1000)
+    Object.assign(tasks.find(task => task.id === id) ?? {}, { state: 'TASK_KILLED' })
+    getApp('/new').tasksRunning--
+    start('/new', 'a2')
+  }
+
+  await move(fake, run)
+
+  const [first = 0, second = 0] = killSeconds
+  expect(killSeconds).toHaveLength(2)
+  expect(second - first).toBeGreaterThanOrEqual(30)
+})
+
 describe('a task with a long grace period', () => {
   function slow(endSeconds: number) {
     const made = cluster()
