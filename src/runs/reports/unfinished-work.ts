@@ -46,11 +46,12 @@ function describeUnfinishedDrain(
   runState: RunState,
   deactivatedNodes?: readonly NodeName[],
 ): readonly UnfinishedWork[] {
+  if (runState.plan.runbook !== 'drain-agents') return []
   const lanes = listRollouts(runState.plan).flatMap(rollout => rollout.lanes)
   const drained = lanes
     .map(({ node }) => node)
     .filter(node => hasDrainBegun(runState, node) && (deactivatedNodes?.includes(node) ?? true))
-  if (drained.length === 0 || getRunbookTraits(runState.plan).patchesHosts) return []
+  if (drained.length === 0) return []
   const suggestion = suggest`to give them tasks again:  dcosctl node activate ${drained}`
   return [{ state: `Drained: ${formatShortList(drained)}.`, suggestion }]
 }
