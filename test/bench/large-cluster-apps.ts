@@ -27,7 +27,7 @@ export const appStatus = (index: number) => ({
   ],
   constraints: [
     ['hostname', 'UNIQUE'],
-    ['rack', 'GROUP_BY', '50'],
+    ['rack', 'GROUP_BY', '1'],
   ],
   upgradeStrategy: { minimumHealthCapacity: 0.8, maximumOverCapacity: 0.2 },
   unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
