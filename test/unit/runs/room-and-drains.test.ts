@@ -1,10 +1,12 @@
 // A drain takes neither the room that an instance needs, nor what an earlier drain has left, nor an app from its data.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { hasLaneBegun, wasLaneTouched } from '../../../src/engine/lane-progress.ts'
 import type { StepContext } from '../../../src/engine/ports.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listPlanDifferences } from '../../../src/plan/compare.ts'
 import { listMissingAcceptances } from '../../../src/plan/consent.ts'
+import { listRollouts } from '../../../src/plan/estimate.ts'
 import { listSteps } from '../../../src/plan/types.ts'
 import { actionHandlers } from '../../../src/runs/actions.ts'
 import { buildRunReport } from '../../../src/runs/reports/format-run.ts'
@@ -310,6 +312,33 @@ describe('a task with a long grace period', () => {
       'own grace period: /slow (3 min 20 s)',
     )
   })
+})
+
+test('the end names an app that has piled up on one agent, and advises no GROUP_BY', async () => {
+  const { fake, add, start, end } = cluster()
+  add('/blog', ['a1', 'a1', 'a2', 'a4', 'a4'])
+  const run = fakeRun(fake, await maintain(fake, 'a1'))
+  for (const node of ['a1', 'a1']) {
+    end('/blog', node, 'TASK_KILLED')
+    start('/blog', 'a4')
+  }
+
+  expect((await run.ask('after/as-before')).warning).toBe(
+    '4 of the 5 instances of /blog run on a4. The constraint hostname:UNIQUE or hostname:MAX_PER:N keeps an app spread',
+  )
+})
+
+test('an agent whose move was taken back does not count as untouched', async () => {
+  const { fake } = cluster()
+  const plan = await drain(fake, 'a1')
+  const lane = listRollouts(plan)[0]?.lanes[0] ?? expect.unreachable()
+  const run = fakeRun(fake, plan)
+  expect(wasLaneTouched(run.state, lane)).toBe(false)
+
+  run.begin('a1')
+  run.applyEvent({ event: 'brought-back', part: 'agents/a1/empty', evidence: 'a1 is active' })
+
+  expect([hasLaneBegun(run.state, lane), wasLaneTouched(run.state, lane)]).toEqual([false, true])
 })
 
 describe('the backup at the end', () => {
