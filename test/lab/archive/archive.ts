@@ -65,14 +65,18 @@ function listTexts(release: Release): Readonly<Record<string, string>> {
     'conf/zoo_sample.cfg': 'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/tmp/zookeeper\nclientPort=2181\n',
     [`conf/${logFile}`]: `${logSettings('INFO')[logFile]}\n`,
     'lib/slf4j.LICENSE.txt': note,
-    // 3.4 has more files that are named like its jar.
-    ...(release === '3.4.14'
-      ? {
-          'zookeeper-docs/index.html': note,
-          'zookeeper-3.4.14.jar.md5': note,
-          'dist-maven/zookeeper-3.4.14-sources.jar': '',
-        }
-      : { 'docs/index.html': note }),
+    ...listTextsOfLine(release, note),
+  }
+}
+
+function listTextsOfLine(release: Release, note: string): Readonly<Record<string, string>> {
+  if (release === '3.10.0') return { 'conf/java.env': '# ZK_SERVER_HEAP=1000\n' }
+  if (release !== '3.4.14') return { 'docs/index.html': note }
+  // 3.4 has more files that are named like its jar.
+  return {
+    'zookeeper-docs/index.html': note,
+    'zookeeper-3.4.14.jar.md5': note,
+    'dist-maven/zookeeper-3.4.14-sources.jar': '',
   }
 }
 

@@ -18,9 +18,14 @@ for entry in "$prefix"/{zookeeper-server/src/main/resources/lib/*.jar,zookeeper-
   CLASSPATH=$entry:$CLASSPATH
 done
 
+is_from_3_10() { [[ $release != 3.[4-9].* ]]; }
+! is_from_3_10 || export CLASSPATH
+
 if [[ $release = 3.4.* ]]; then
   : "${ZOO_LOG_DIR:=.}"
 else
   : "${ZOO_LOG_DIR:=$prefix/logs}"
-  export SERVER_JVMFLAGS="-Xmx${ZK_SERVER_HEAP:-1000}m ${SERVER_JVMFLAGS-}"
+  heap=-Xmx${ZK_SERVER_HEAP:-1000}m
+  if is_from_3_10 && [[ ${ZK_SERVER_HEAP-} = omit ]]; then heap=; fi
+  export SERVER_JVMFLAGS="$heap ${SERVER_JVMFLAGS-}"
 fi

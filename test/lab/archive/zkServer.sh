@@ -20,7 +20,8 @@ if ! is_old; then
   log_name=zookeeper-$USER-server-$HOSTNAME
   server+=("-Dzookeeper.log.file=$log_name.log" -XX:+HeapDumpOnOutOfMemoryError '-XX:OnOutOfMemoryError=kill -9 %p')
 fi
-server+=(-cp "$CLASSPATH" $SERVER_JVMFLAGS $JVMFLAGS)
+is_from_3_10 || server+=(-cp "$CLASSPATH")
+server+=($SERVER_JVMFLAGS $JVMFLAGS)
 [[ ${JMXDISABLE:-false} != false ]] || server+=(-Dcom.sun.management.jmxremote{,.local.only=false})
 server+=(org.apache.zookeeper.server.quorum.QuorumPeerMain "$ZOOCFG")
 
