@@ -62,6 +62,7 @@ export class ZookeeperConnectionLostError extends ZooKeeperError {
 /** The error codes of apache/zookeeper `KeeperException.Code`. */
 export const zookeeperErrorCodes = {
   connectionLoss: -4,
+  badArguments: -8,
   noNode: -101,
   noAuth: -102,
   badVersion: -103,
@@ -101,7 +102,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
     ],
   ],
   [-7, ['that the operation took too long (OperationTimeout)', tryAgain]],
-  [-8, ['that the path or an argument is invalid (BadArguments)', readLog]],
+  [zookeeperErrorCodes.badArguments, ['that the path or an argument is invalid (BadArguments)', readLog]],
   [-12, ['that it does not know the session (UnknownSession)', tryAgain]],
   [
     -13,

@@ -14,6 +14,9 @@ export type CopyConsistency =
 /** Beyond this number, changed znodes are only counted, not listed. */
 const maxListedChangedZnodes = 1000
 
+/** The first line of a copy lists its unproven znodes, and a reader keeps a whole line in memory. */
+const maxUnprovenPathBytes = 8 * 1024 * 1024
+
 /** A finished copy: the state at `zxid`, apart from the znodes in `unproven`. */
 export interface CopyResult {
   /** The zxid when the copy began. */
@@ -32,7 +35,9 @@ export function toCopyConsistency(
 ): CopyConsistency {
   const unprovenPaths = [...new Set([...unproven, ...orphanPaths])]
   if (unprovenPaths.length === 0) return { claim: 'exact', zxid }
-  if (unprovenPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changedPaths: unprovenPaths }
+
+  const pathBytes = unprovenPaths.reduce((sum, path) => sum + path.length, 0)
+  if (pathBytes <= maxUnprovenPathBytes) return { claim: 'except', zxid, changedPaths: unprovenPaths }
   return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changedPaths: unprovenPaths.length }
 }
 

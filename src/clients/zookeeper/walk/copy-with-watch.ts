@@ -4,7 +4,14 @@
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { BatchClient } from '../batch/client.ts'
-import { type ReadZnode, readZnodesAtOnce, requestBytesPerZnode } from '../batch/multi-read.ts'
+import {
+  defaultMultiReadLimits,
+  findAcceptedZnodeCount,
+  type MultiReadResult,
+  type ReadZnode,
+  readZnodesAtOnce,
+  requestBytesPerZnode,
+} from '../batch/multi-read.ts'
 import { opCodes, readAcl } from '../batch/protocol.ts'
 import { readAclVersion, readCzxid } from '../batch/stat.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../session/errors.ts'
@@ -15,7 +22,7 @@ import { findChangedZnodes, isStatAsExpected } from './find-changed.ts'
 import type { CopiedZnode, ZnodeCopy } from './znode-copy.ts'
 
 export interface CutLimits {
-  /** The most znodes that are read in one request. */
+  /** The most znodes that are read in one request, besides `/dcosctl`. */
   readonly maxZnodesAtOnce: number
   /** A cut is tried at least and at most this often. Between the two, time decides. */
   readonly minRounds: number
@@ -23,12 +30,17 @@ export interface CutLimits {
   readonly timeoutMs: number
 }
 
-export const defaultCutLimits: CutLimits = { maxZnodesAtOnce: 2000, minRounds: 10, maxRounds: 500, timeoutMs: 60_000 }
+export const defaultCutLimits: CutLimits = {
+  maxZnodesAtOnce: defaultMultiReadLimits.maxZnodes - 1,
+  minRounds: 10,
+  maxRounds: 500,
+  timeoutMs: 60_000,
+}
 
 /** A server drops a client whose request exceeds jute.maxbuffer, which is 1 MiB unless it was changed. */
 const maxRequestBytes = 128 * 1024
-/** The server builds an answer in memory, and holds up all writes meanwhile. */
-const maxResponseBytes = 4 * 1024 * 1024
+/** The server builds an answer in memory, and holds up all writes meanwhile. So no znode is added beyond this size. */
+const enoughDataBytes = 4 * 1024 * 1024
 const maxCatchUpPasses = 5
 /** How often the cut is made again because of changes without an event. Each time, all znodes are checked. */
 const maxAudits = 3
@@ -61,6 +73,11 @@ interface Cut {
   readonly hasDcosctlZnode: boolean
 }
 
+interface BusyZnodesRead extends MultiReadResult<ChangesByPath> {
+  /** One for each znode after the first, which is `/dcosctl`. */
+  readonly freshAcls: readonly (VersionedAcl | undefined)[]
+}
+
 export class WatchedCopier {
   readonly #client: BatchClient
   readonly #copy: ZnodeCopy
@@ -73,12 +90,16 @@ export class WatchedCopier {
   readonly #missedPaths = new Set<ByteString>()
   /** Znodes that must be read again, though the log may not have them. */
   #stalePaths = new Set<ByteString>()
+  /** The most busy znodes, and the most data, in the request of a cut. They fall if the server refuses it. */
+  #maxBusyZnodes: number
+  #maxBusyDataBytes: number = defaultMultiReadLimits.maxDataBytes
 
   constructor(client: BatchClient, znodeCopy: ZnodeCopy, signal: AbortSignal, cutLimits: CutLimits) {
     this.#client = client
     this.#copy = znodeCopy
     this.#signal = signal
     this.#cutLimits = cutLimits
+    this.#maxBusyZnodes = cutLimits.maxZnodesAtOnce
     this.#changeLog = new ZnodeChangeLog(path => znodeCopy.has(path))
   }
 
@@ -157,14 +178,7 @@ export class WatchedCopier {
 
   /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
   async #tryCut(): Promise<Cut> {
-    const multiReadPaths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
-    // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
-    const cutReadPromise = readZnodesAtOnce(this.#client, multiReadPaths, () => this.#changeLog.take())
-    // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
-    const aclPromises = multiReadPaths.map(path =>
-      this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
-    )
-    const [{ zxid, znodes, atAnswer }, [, ...freshAcls]] = await Promise.all([cutReadPromise, Promise.all(aclPromises)])
+    const { zxid, znodes, atAnswer, freshAcls } = await this.#readBusyZnodes()
     const missedPaths = this.#applyDeletions(atAnswer)
     const [dcosctlZnodeRead, ...busyZnodeReads] = znodes
     for (const [busyZnodeIndex, znode] of busyZnodeReads.entries()) {
@@ -182,6 +196,41 @@ export class WatchedCopier {
     return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnodeRead?.error !== zookeeperErrorCodes.noNode }
   }
 
+  /** Reads `/dcosctl` and the busy znodes in one request. While the server refuses its size, it tries with fewer. */
+  async #readBusyZnodes(): Promise<BusyZnodesRead> {
+    for (;;) {
+      const busyPaths = this.#chooseBusyZnodes()
+      // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
+      const answerPromise = readZnodesAtOnce(this.#client, [dcosctlZnodePath, ...busyPaths], () =>
+        this.#changeLog.take(),
+      )
+      // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
+      const aclPromises = busyPaths.map(path =>
+        this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
+      )
+      const [answer, freshAcls] = await Promise.all([answerPromise, Promise.all(aclPromises)])
+      if (answer !== 'too-large') return { ...answer, freshAcls }
+
+      await this.#lowerLimits(busyPaths)
+    }
+  }
+
+  /** Finds out whether the server has refused the number of these znodes or their data, and lowers that limit. */
+  async #lowerLimits(refusedPaths: readonly ByteString[]): Promise<void> {
+    if (refusedPaths.length === 0)
+      throw toZookeeperError(zookeeperErrorCodes.badArguments, `multiRead of ${dcosctlZnodePath}`, '')
+
+    const refusedCount = refusedPaths.length + 1
+    const acceptedCount = await findAcceptedZnodeCount(this.#client, refusedCount)
+    if (acceptedCount < refusedCount) {
+      this.#maxBusyZnodes = Math.max(0, acceptedCount - 1)
+      return
+    }
+
+    const refusedDataBytes = refusedPaths.reduce((sum, path) => sum + this.#copy.getDataBytes(path), 0)
+    this.#maxBusyDataBytes = Math.floor(refusedDataBytes / 2)
+  }
+
   /** Returns false if neither the copy nor `freshAcl` has the ACL that belongs to this stat. */
   #putWithKnownAcl({ path, data, stat }: ReadZnode, freshAcl: VersionedAcl | undefined): boolean {
     const copiedZnode = this.#copy.get(path)
@@ -194,17 +243,23 @@ export class WatchedCopier {
   /** Returns as many znodes as one request may read: the hottest first, then those that have just changed. */
   #chooseBusyZnodes(): readonly ByteString[] {
     const hottestPaths = [...this.#changeScoreByPath].sort(([, a], [, b]) => b - a).map(([path]) => path)
-    for (const path of hottestPaths.splice(this.#cutLimits.maxZnodesAtOnce)) this.#changeScoreByPath.delete(path)
+    for (const path of hottestPaths.splice(this.#maxBusyZnodes)) this.#changeScoreByPath.delete(path)
+
     const chosenBusyPaths: ByteString[] = []
-    let requestBytesLeft = maxRequestBytes
-    let responseBytesLeft = maxResponseBytes
+    let requestBytes = 0
+    let dataBytes = 0
     for (const path of new Set([...hottestPaths, ...this.#changeLog.changesByPath.keys()])) {
-      if (chosenBusyPaths.length === this.#cutLimits.maxZnodesAtOnce || responseBytesLeft <= 0) break
-      const pathRequestSize = requestBytesPerZnode + this.#client.chroot.length + path.length
-      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || pathRequestSize > requestBytesLeft) continue
+      if (chosenBusyPaths.length === this.#maxBusyZnodes) break
+      if (dataBytes >= Math.min(enoughDataBytes, this.#maxBusyDataBytes)) break
+      if (!this.#copy.has(path) && !this.#missedPaths.has(path)) continue
+
+      const requestBytesWithPath = requestBytes + requestBytesPerZnode + this.#client.chroot.length + path.length
+      const dataBytesWithPath = dataBytes + this.#copy.getDataBytes(path)
+      if (requestBytesWithPath > maxRequestBytes || dataBytesWithPath > this.#maxBusyDataBytes) continue
+
       chosenBusyPaths.push(path)
-      requestBytesLeft -= pathRequestSize
-      responseBytesLeft -= this.#copy.getDataBytes(path)
+      requestBytes = requestBytesWithPath
+      dataBytes = dataBytesWithPath
     }
     return chosenBusyPaths
   }

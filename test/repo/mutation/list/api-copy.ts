@@ -3,6 +3,7 @@ import type { Mutation } from '../mutation.ts'
 
 const copier = 'src/clients/zookeeper/walk/copy-with-watch.ts'
 const tests = ['test/unit/clients/zookeeper/walk/copy-with-watch.test.ts']
+const testsOfLimits = ['test/unit/clients/zookeeper/batch/multi-read.test.ts']
 
 export const apiCopyMutations: readonly Mutation[] = [
   {
@@ -58,5 +59,23 @@ export const apiCopyMutations: readonly Mutation[] = [
     replace: 'if (false)',
     tests,
     testTitle: 'masks the digest',
+  },
+  {
+    name: 'api-copy/default-limit',
+    rule: 'No multiRead has more znodes than a server takes by default.',
+    file: copier,
+    find: 'maxZnodesAtOnce: defaultMultiReadLimits.maxZnodes - 1',
+    replace: 'maxZnodesAtOnce: defaultMultiReadLimits.maxZnodes',
+    tests: testsOfLimits,
+    testTitle: 'no request is refused',
+  },
+  {
+    name: 'api-copy/refused-read',
+    rule: 'The znodes of a refused multiRead are read again.',
+    file: 'src/clients/zookeeper/batch/read-queue.ts',
+    find: 'this.#send(batch)',
+    replace: '',
+    tests: testsOfLimits,
+    testTitle: 'if the busy znodes come to rest',
   },
 ]

@@ -5,12 +5,13 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { filesCompleteCheck } from '../../../../src/cluster/gates/files-complete.ts'
-import { ensureRelease } from '../../../lab/zookeeper-releases.ts'
+import { newestRelease } from '../../../lab/zookeeper-releases.ts'
 import fc from '../../../utils/fast-check.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { chooseRounds, extendedUnless } from '../../../utils/sampling.ts'
-import { dialLoopback, type EnsembleMember, ensembleUnavailable, jars } from '../../clients/zookeeper/ensemble.ts'
+import { dialLoopback, type EnsembleMember, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { getClassPath } from '../../clients/zookeeper/releases.ts'
 import { serve } from '../../operations/members/loopback-trial.ts'
 import { backUp, stepContext } from './back-up-members.ts'
 import { type Application, copyWithDamage, listDataFiles, readServedTree, startMembers } from './loopback-members.ts'
@@ -22,6 +23,7 @@ const servers = [
   { release: '3.4.14', hasDigests: false },
   { release: '3.5.10', hasDigests: false },
   { release: '3.9.5', hasDigests: true },
+  { release: newestRelease, hasDigests: true },
 ] as const
 
 /** Creates, changes, protects or deletes one of 40 znodes, and notes it in `record`. */
@@ -52,8 +54,10 @@ const damageOf = (member: EnsembleMember) =>
 for (const { release, hasDigests } of servers) {
   const reason = ensembleUnavailable ?? (release === 'debian' ? undefined : notInstalled(['/usr/share/java/ivy.jar']))
   describe(`ZooKeeper ${release} ${hasDigests ? 'with' : 'without'} digests`, unless(reason), () => {
-    test('loses nothing with any of its files', { ...extendedUnless(release === 'debian') }, async () => {
-      const classPath = release === 'debian' ? jars : [`${ensureRelease(release)}/*`]
+    test('loses nothing with any of its files', {
+      ...extendedUnless(release === 'debian' || release === newestRelease),
+    }, async () => {
+      const classPath = await getClassPath(release)
       const jvmFlags = [`-Dzookeeper.digest.enabled=${hasDigests}`, '-Dzookeeper.snapshot.trust.empty=true']
       const { members, open, write, restart, findLeader } = await startMembers({
         classPath,

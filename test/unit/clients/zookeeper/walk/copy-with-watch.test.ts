@@ -14,6 +14,7 @@ import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { digestOf, open, realServer, user } from '../../../operations/restore/subtree/real-tree.ts'
 import { ensembleUnavailable } from '../ensemble.ts'
+import { releasesInCi } from '../releases.ts'
 import {
   createFlags,
   findDifferencesFromFiles,
@@ -63,8 +64,8 @@ function once(type: Step, act: (line: Duplex) => Promise<unknown> | undefined): 
   }
 }
 
-describe('a copy with a watch', unless(ensembleUnavailable), () => {
-  const server = realServer()
+describe.each(releasesInCi)('a copy with a watch, of ZooKeeper %s', unless(ensembleUnavailable), release => {
+  const server = realServer({ release })
   let writer: BatchClient
   beforeAll(async () => {
     writer = await server.pipe(user)

@@ -18,7 +18,13 @@ import {
 } from '../../../../../src/operations/restore/subtree/reconcile-subtree.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
-import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
+import {
+  type Ensemble,
+  type EnsembleMember,
+  type EnsembleOptions,
+  startEnsemble,
+} from '../../../clients/zookeeper/ensemble.ts'
+import { getClassPath, type ServerRelease } from '../../../clients/zookeeper/releases.ts'
 
 export const open: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 export const overwrite: SubtreeRestoreModeAndCutoff = { mode: 'overwrite', removesUpTo: 0n }
@@ -31,15 +37,20 @@ export const somebody = new Secret('somebody:else')
 export const digestOf = (who: string): string =>
   `${who.split(':')[0]}:${createHash('sha1').update(who).digest('base64')}`
 
+interface ServerOptions extends Pick<EnsembleOptions, 'heapMb' | 'settings' | 'jvmFlags'> {
+  readonly release?: ServerRelease
+}
+
 /** Started before the tests of a file, stopped after them. */
-export function realServer(heapMb = 64): {
+export function realServer({ heapMb = 64, release = 'debian', settings = [], jvmFlags = [] }: ServerOptions = {}): {
   readonly member: EnsembleMember
   pipe(auth?: Secret, chroot?: string): Promise<BatchClient>
 } {
   let ensemble: Ensemble | undefined
   const pipes: BatchClient[] = []
   beforeAll(async () => {
-    ensemble = await startEnsemble({ members: 1, tickTime: 500, maxSessionTimeoutMs: hangLimitMs, heapMb })
+    const options = { heapMb, settings, jvmFlags, classPath: await getClassPath(release) }
+    ensemble = await startEnsemble({ members: 1, tickTime: 500, maxSessionTimeoutMs: hangLimitMs, ...options })
   })
   afterAll(async () => {
     for (const pipe of pipes) await pipe.close()

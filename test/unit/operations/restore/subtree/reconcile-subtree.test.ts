@@ -47,7 +47,7 @@ const name = 'a subtree is restored through a real server'
 const why = ensembleUnavailable
 
 describe(name, unless(why), () => {
-  const server = realServer(256)
+  const server = realServer({ heapMb: 256 })
   let tops = 0
   const freshTop = () => `/top${tops++}`
   const mine = { perms: 31, scheme: 'digest', id: digestOf('operator:secret') }
