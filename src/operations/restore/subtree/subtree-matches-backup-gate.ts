@@ -7,6 +7,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
+import { withoutEmptyContainers } from './empty-containers.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
@@ -25,7 +26,7 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
     return { well: true, saw: 'not compared, since the schedulers have run in between', wanted: expectedText }
   // What they have created between the plan and their stop stays, as the plan says.
   const later = afterStop === undefined ? difference.kept.later : []
-  const remainingDiffText = describeDiff({ ...difference, kept: { ...difference.kept, later } })
+  const remainingDiffText = describeRemainingDiff({ ...difference, kept: { ...difference.kept, later } })
   if (remainingDiffText === undefined) {
     const describeOmission = (label: string, paths: readonly ByteString[]) =>
       paths.length === 0 ? [] : `${label}: ${formatShortList(paths.map(znodeKeyToPath))}`
@@ -42,7 +43,9 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   return { well: false, saw: remainingDiffText, wanted: expectedText, remedy: suggestion }
 }
 
-function describeDiff({ creates, sets, acls, removes, counters, kept }: SubtreeDiff): string | undefined {
+/** Returns undefined if nothing differs that a restore is to blame for. */
+export function describeRemainingDiff(difference: SubtreeDiff): string | undefined {
+  const { creates, sets, acls, removes, counters, kept } = withoutEmptyContainers(difference)
   const formatDiffCategory = (categoryLabel: string, changes: readonly SubtreeDiffEntry[]) =>
     changes.length === 0
       ? []
