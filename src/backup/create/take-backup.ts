@@ -247,7 +247,8 @@ export async function copyBackupObject(
       const hasTriedAllSources = sourcesDownAtMs !== undefined && at === 0
       const hasTimedOut = hasTriedAllSources && performance.now() - (sourcesDownAtMs ?? 0) >= retryTiming.within * 1000
       if (hasTimedOut || failureCount >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
-      log(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${errorMessage(error)}`)
+      const nextSourceText = sources.length > 1 ? `, from ${sources[at]}` : ''
+      log(`${object.name} is copied again${nextSourceText}: ${errorMessage(error)}`, 'milestone')
       if (hasTriedAllSources) await pause(retryTiming.every * 1000, undefined, { signal })
     }
   }
