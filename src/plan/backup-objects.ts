@@ -9,6 +9,9 @@ const from = z.string()
 /** The znode with the most data. Missing in older backups. */
 const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional()
 
+/** The znode whose children need the largest answer, and the size of that. Missing up to 0.10. */
+const longestChildList = z.object({ path: z.string(), bytes: count }).exactOptional()
+
 /** See `LastingZnodeCounts`. 0.9 has only `topLevelZnodes`, and older releases have none. */
 const lastingZnodeCounts = {
   lastingZnodes: count.exactOptional(),
@@ -79,6 +82,7 @@ export const backupObjectKinds = [
     /** Why it is unknown whether the files make the tree that the server had. */
     notComparedWithServer: z.string().exactOptional(),
     largestZnode,
+    longestChildList,
     ...lastingZnodeCounts,
     noMajority,
     oddMembers,
@@ -89,6 +93,7 @@ export const backupObjectKinds = [
     znodes: count,
     claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
+    longestChildList,
     ephemerals: count.exactOptional(),
     ...lastingZnodeCounts,
     noMajority,

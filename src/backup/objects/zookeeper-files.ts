@@ -28,7 +28,7 @@ import {
 } from './choose-zookeeper-member.ts'
 import { decodeWhileCopying, type ObjectSource, type ObjectSourceOpener } from './object-source.ts'
 import { streamCopyTakenWhileStopped } from './read-stopped-copy.ts'
-import { largestZnodeToManifestField } from './zookeeper-znodes.ts'
+import { childListToManifestField, largestZnodeToManifestField } from './zookeeper-znodes.ts'
 
 /** Copies ZooKeeper's files from a running server. */
 export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, plannedObject, signal) => {
@@ -209,6 +209,7 @@ function toObjectSource(
       transactions: summary.transactionCount,
       notes: summary.notes.map(note => formatDamageNotes([note])),
       largestZnode: largestZnodeToManifestField(summary.largestZnode),
+      longestChildList: childListToManifestField(summary.longestChildList),
       ...summary.counts,
       ...disagreementFields,
     }

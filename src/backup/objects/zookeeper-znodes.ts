@@ -5,6 +5,7 @@ import type { CopyConsistency } from '../../clients/zookeeper/walk/consistency.t
 import { dumpAllZnodesThroughApi } from '../../clients/zookeeper/walk/copy-znodes.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import type { LongestChildList } from '../../formats/zookeeper/child-lists.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'
@@ -30,6 +31,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObj
       dataBytes,
       ephemerals,
       largestZnode: largestZnodeToManifestField(largest),
+      longestChildList: childListToManifestField(dump.longestChildList),
       ...dump.counts,
       method,
       ...consistencyFields(consistency),
@@ -67,4 +69,12 @@ export const largestZnodeToManifestField = ({
 }: LargestZnode): NonNullable<ObjectContentOfKind<'zookeeper-files'>['largestZnode']> => ({
   path: truncateMessage(znodeKeyToPath(key)),
   bytes: dataBytes,
+})
+
+export const childListToManifestField = ({
+  key,
+  answerBytes,
+}: LongestChildList): NonNullable<ObjectContentOfKind<'zookeeper-files'>['longestChildList']> => ({
+  path: truncateMessage(znodeKeyToPath(key)),
+  bytes: answerBytes,
 })

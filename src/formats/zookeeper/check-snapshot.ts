@@ -4,11 +4,10 @@ import { createGunzip } from 'node:zlib'
 import { writeAndWait } from '../write-to-stream.ts'
 import type { Compression } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
-import type { LastingZnodeTracker } from './lasting-znodes.ts'
 import { DECOMPRESS_CHUNK_BYTES } from './read-chunks.ts'
 import { decompressSnappyStream } from './snappy.ts'
 import { decodeSnapshot, type SnapshotTrailer } from './snapshot.ts'
-import { MaxZxidTracker } from './snapshot-znode.ts'
+import { MaxZxidTracker, type SnapshotZnode } from './snapshot-znode.ts'
 import { LargestZnodeTracker } from './znode-sizes.ts'
 
 export interface VerifiedSnapshot {
@@ -23,7 +22,7 @@ export interface VerifiedSnapshot {
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
 export async function checkSnapshot(
   snapshotStream: AsyncIterable<Uint8Array>,
-  lasting?: LastingZnodeTracker,
+  onZnode?: (znode: SnapshotZnode) => void,
 ): Promise<VerifiedSnapshot> {
   const zxidTracker = new MaxZxidTracker()
   let latestMtimeMs = 0
@@ -35,7 +34,7 @@ export async function checkSnapshot(
       const { mtime } = znode
       if (mtime > latestMtimeMs) latestMtimeMs = mtime
       largestZnodes.add(znode)
-      lasting?.add(znode)
+      onZnode?.(znode)
       zxidTracker.see(znode)
     }
   }

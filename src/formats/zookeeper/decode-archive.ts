@@ -2,6 +2,7 @@
 
 import { readTarEntries } from '../tar.ts'
 import { checkSnapshot, decompressSnapshot } from './check-snapshot.ts'
+import { ChildListTracker, type LongestChildList } from './child-lists.ts'
 import { maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
@@ -23,6 +24,7 @@ export interface ZookeeperArchiveSummary {
    */
   readonly znodesInLogs: number | undefined
   readonly largestZnode: LargestZnode
+  readonly longestChildList: LongestChildList
   readonly counts: LastingZnodeCounts
   /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
@@ -89,6 +91,7 @@ async function decodeInOrder(
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
   const lasting = new LastingZnodeTracker()
+  const childLists = new ChildListTracker()
   for await (const { file, mtimeMs, chunks: entryChunks } of files) {
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
@@ -97,7 +100,13 @@ async function decodeInOrder(
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
       snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression), lasting)
+        const verifiedSnapshot = await checkSnapshot(
+          decompressSnapshot(entryChunks, snapshotFile.compression),
+          znode => {
+            lasting.add(znode)
+            childLists.add(znode)
+          },
+        )
         const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
@@ -115,6 +124,7 @@ async function decodeInOrder(
           onTransaction(transaction) {
             largestZnodes.apply(transaction.change)
             lasting.apply(transaction.change)
+            childLists.apply(transaction.change, transaction.session)
             if (tree) applyTransaction(tree, transaction, '3.4', withoutData(transaction.change))
           },
         })
@@ -151,6 +161,7 @@ async function decodeInOrder(
     znodesInSnapshot,
     znodesInLogs: treeFromLogs?.znodes.size,
     largestZnode: largestZnodeTracker.largest,
+    longestChildList: childLists.longest,
     counts: lasting.counts,
     firstZxid: logsResult?.firstZxid,
     lastZxid,

@@ -35,7 +35,8 @@ import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'
 import { volumesKnownHealthCheck } from './volumes.ts'
-import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
+import { znodeSizeHealthCheck } from './znode-size.ts'
+import { zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...quickHealthChecks,

@@ -135,34 +135,6 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
   }),
 ]
 
-export const znodeSizeHealthCheck: HealthCheck = {
-  id: 'znode-size',
-  title: 'ZooKeeper: no znode is too large',
-  category: 'zookeeper',
-  severity: 'error',
-  why: 'ZooKeeper disconnects clients that send 1 MB or more at once. The owner of a znode that large, often Marathon, can no longer save it. This is an error at twice the limit, otherwise a warning. The sizes come from the newest backup.',
-  source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
-  limit: { usual: 512, unit: 'KB' },
-  async ask({ getNewestBackup }, maxZnodeKib) {
-    const expected = `at most ${maxZnodeKib} KB in each znode`
-    const newestBackup = await getNewestBackup()
-    const [largestZnode] = (newestBackup?.manifest.objects ?? [])
-      .flatMap(({ content }) =>
-        content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes' ? (content.largestZnode ?? []) : [],
-      )
-      .toSorted((a, b) => b.bytes - a.bytes)
-    if (!largestZnode) {
-      const saw = "can't tell: there is no backup that says it"
-      return { well: false, saw, wanted: expected, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
-    }
-    const largestKib = largestZnode.bytes / 1024
-    const saw = `${Math.floor(largestKib)} KB in ${largestZnode.path}`
-    if (largestKib <= maxZnodeKib) return { well: true, saw, wanted: expected }
-    const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
-    return { well: false, saw, wanted: expected, remedy, ...(largestKib < 2 * maxZnodeKib && { severity: 'warning' }) }
-  },
-}
-
 export const zookeeperInSyncHealthCheck: HealthCheck = {
   id: 'zookeeper-in-sync',
   title: 'ZooKeeper: all followers are in sync',

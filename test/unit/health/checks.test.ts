@@ -28,6 +28,11 @@ const withZnodeOf = (kib: number) =>
     objects: [object('zookeeper/m2.tar.zst', 'zookeeper-files', { largestZnode: { path: '/a', bytes: kib * 1024 } })],
   })
 
+const withChildListOf = (bytes: number, kind: 'zookeeper-files' | 'zookeeper-znodes', dataBytes = 1) => {
+  const sizes = { largestZnode: { path: '/a', bytes: dataBytes }, longestChildList: { path: '/queue', bytes } }
+  return manifestOf({ objects: [object('zookeeper/m2.tar.zst', kind, sizes)] })
+}
+
 /** For each check, what makes it fail. */
 const broken: Readonly<Record<string, Partial<Seen>>> = {
   'number-of-masters': { masters: ['m1', 'm2', 'm3', 'm4'] },
@@ -181,6 +186,12 @@ test.each([
   ['znode-size', { backup: withZnodeOf(1024) }, 'error'],
   ['znode-size', { backup: manifestOf({ objects: [object('zookeeper/m2.tar.zst', 'zookeeper-files')] }) }, 'note'],
   ['znode-size', { backup: undefined }, 'note'],
+  // A backup of 0.10 knows nothing of lists of children.
+  ['znode-size', { backup: withZnodeOf(1) }, 'note'],
+  ['znode-size', { backup: withChildListOf(512 * 1024, 'zookeeper-files') }, 'healthy'],
+  ['znode-size', { backup: withChildListOf(512 * 1024 + 1, 'zookeeper-files') }, 'warning'],
+  ['znode-size', { backup: withChildListOf(2 ** 21, 'zookeeper-znodes') }, 'warning'],
+  ['znode-size', { backup: withChildListOf(2 ** 21, 'zookeeper-znodes', 2 ** 20) }, 'error'],
   ['frameworks-connected', { lostFrameworks: ['kafka'] }, 'warning'],
   ['frameworks-connected', { lostFrameworks: ['kafka', 'marathon'] }, 'error'],
   ['agent-attributes', { agents: [{ ...agent('10.0.0.1', 1), attributeNames: [] }] }, 'note'],

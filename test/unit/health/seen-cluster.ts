@@ -94,6 +94,7 @@ export const manifestOf = (more: Partial<Manifest> = {}, apps = 12): Manifest =>
     object('zookeeper/m2.tar.zst', 'zookeeper-files', {
       znodesInSnapshot: 4000,
       largestZnode: { path: '/marathon/state/group/1/root', bytes: 61_440 },
+      longestChildList: { path: '/marathon/state/instance', bytes: 9000 },
     }),
     object('mesos/m2.tar.zst', 'replicated-logs'),
     object('marathon/groups.json.zst', 'marathon-groups', { apps }),

@@ -2,6 +2,7 @@
 // zxid, which is known only at the end, so the lines are buffered.
 
 import { OperationError } from '../../../base/errors.ts'
+import type { LongestChildList } from '../../../formats/zookeeper/child-lists.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
@@ -21,6 +22,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
   /** The number of znodes that were deleted so soon after the zxid that their ACL could not be checked again. */
   readonly uncheckedCount: number
   readonly largest: LargestZnode
+  readonly longestChildList: LongestChildList
   readonly counts: LastingZnodeCounts
   /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
@@ -62,7 +64,12 @@ export async function dumpAllZnodesThroughApi(
       const { totals, largest } = znodeCopy.summarize()
       const facts = { claim, method: mayWatch ? 'watch' : 'reread', uncheckedCount: result.unchecked, largest } as const
       return toDump(
-        { ...facts, ...totals, counts: znodeCopy.countLasting(client.chroot) },
+        {
+          ...facts,
+          ...totals,
+          longestChildList: znodeCopy.findLongestChildList(),
+          counts: znodeCopy.countLasting(client.chroot),
+        },
         client.chroot,
         znodeCopy.takeLines(),
       )

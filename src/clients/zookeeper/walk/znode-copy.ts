@@ -4,6 +4,11 @@
 import { OperationError } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
+import {
+  countChildEntryBytes,
+  emptyChildListBytes,
+  type LongestChildList,
+} from '../../../formats/zookeeper/child-lists.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { describeTopLevel, type LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -151,6 +156,24 @@ export class ZnodeCopy {
       if (dataBytes > largestZnode.dataBytes) largestZnode = { key: this.#znodeTable.key(znodeHandle), dataBytes }
     }
     return { totals, largest: largestZnode }
+  }
+
+  findLongestChildList(): LongestChildList {
+    const table = this.#znodeTable
+    const entryBytesByHandle = new Uint32Array(table.handlesEnd)
+    let longest: LongestChildList = { key: '/', answerBytes: emptyChildListBytes }
+    for (const path of this.paths()) {
+      if (path === '/') continue
+      const parentPath = getParentZnodePath(path)
+      const parentHandle = table.findKey(parentPath)
+      const nameBytes = path.length - path.lastIndexOf('/') - 1
+      const entryBytes = (entryBytesByHandle[parentHandle] ?? 0) + countChildEntryBytes(nameBytes)
+      entryBytesByHandle[parentHandle] = entryBytes
+
+      const answerBytes = emptyChildListBytes + entryBytes
+      if (answerBytes > longest.answerBytes) longest = { key: parentPath, answerBytes }
+    }
+    return longest
   }
 
   /** The API shows containers like other znodes, so each one that has an ephemeral znode below it may be one. */

@@ -1,0 +1,109 @@
+// Finds the longest list of children in a snapshot and its logs, without keeping the tree.
+
+import { ByteSpan } from './byte-range.ts'
+import { HashSet } from './hash-set.ts'
+import type { ByteString } from './jute.ts'
+import { hashPath } from './path-hash.ts'
+import type { SnapshotZnode } from './snapshot-znode.ts'
+import type { TxnBody } from './transaction.ts'
+import { getClientVisibleOwner } from './tree.ts'
+
+/** The znode whose children need the largest answer. */
+export interface LongestChildList {
+  readonly key: ByteString
+  /** The size of that answer, which a Java client compares with its jute.maxbuffer. */
+  readonly answerBytes: number
+}
+
+/** An answer to getChildren2 has a header, the number of names, and a stat (zookeeper.jute). */
+export const emptyChildListBytes = 16 + 4 + 68
+
+/** Each name follows its length. */
+export const countChildEntryBytes = (nameBytes: number): number => 4 + nameBytes
+
+/** The parent of every list of at least this size is named. That of a shorter one only if it is the longest so far. */
+const longListBytes = 512
+
+/** Keeps hashes instead of paths. Paths with the same hash count once: about a hundred in a million. */
+export class ChildListTracker {
+  /** A snapshot already has some of the changes in its logs, and those must not count twice. */
+  readonly #existing = new HashSet()
+  readonly #entryBytesByParentHash = new Map<number, number>()
+  readonly #keyByParentHash = new Map<number, ByteString>()
+  /** Before 3.6, the end of a session does not name the znodes that it deletes. */
+  readonly #ephemeralsBySession = new Map<bigint, Set<ByteString>>()
+  #longestShortListBytes = 0
+
+  add(znode: SnapshotZnode): void {
+    this.#add(znode.path)
+    const session = znode.isOwned ? getClientVisibleOwner(znode.ephemeralOwner, '3.6') : 0n
+    if (session !== 0n) this.#addEphemeral(session, znode.key)
+  }
+
+  /** `session` is the one that made the change. */
+  apply(change: TxnBody, session: bigint): void {
+    switch (change.kind) {
+      case 'multi':
+        if (change.subChanges.some(({ kind }) => kind === 'error')) return
+        for (const subChange of change.subChanges) this.apply(subChange, session)
+        return
+      case 'create':
+        this.#add(change.path)
+        if (change.lifetime.kind === 'ephemeral') this.#addEphemeral(session, change.path.latin1())
+        return
+      case 'delete':
+        this.#delete(change.path)
+        this.#ephemeralsBySession.get(session)?.delete(change.path.latin1())
+        return
+      case 'closeSession':
+        for (const path of change.paths ?? this.#listEphemerals(session)) this.#delete(path)
+        this.#ephemeralsBySession.delete(session)
+        return
+    }
+  }
+
+  get longest(): LongestChildList {
+    let longest: LongestChildList = { key: '', answerBytes: emptyChildListBytes }
+    for (const [parentHash, key] of this.#keyByParentHash) {
+      const answerBytes = emptyChildListBytes + (this.#entryBytesByParentHash.get(parentHash) ?? 0)
+      if (answerBytes > longest.answerBytes) longest = { key, answerBytes }
+    }
+    return longest
+  }
+
+  #add({ bytes, start, end, lastSlash }: ByteSpan): void {
+    const isRoot = end - start <= 1
+    const pathHash = hashPath(bytes, start, end)
+    if (isRoot || this.#existing.has(pathHash)) return
+    this.#existing.add(pathHash)
+
+    const parentHash = hashPath(bytes, start, lastSlash)
+    const entryBytes = (this.#entryBytesByParentHash.get(parentHash) ?? 0) + countChildEntryBytes(end - lastSlash - 1)
+    this.#entryBytesByParentHash.set(parentHash, entryBytes)
+
+    if (entryBytes <= this.#longestShortListBytes) return
+    if (entryBytes < longListBytes) this.#longestShortListBytes = entryBytes
+    if (!this.#keyByParentHash.has(parentHash))
+      this.#keyByParentHash.set(parentHash, bytes.toString('latin1', start, lastSlash))
+  }
+
+  #delete({ bytes, start, end, lastSlash }: ByteSpan): void {
+    const pathHash = hashPath(bytes, start, end)
+    if (!this.#existing.has(pathHash)) return
+    this.#existing.delete(pathHash)
+
+    const parentHash = hashPath(bytes, start, lastSlash)
+    const entryBytes = (this.#entryBytesByParentHash.get(parentHash) ?? 0) - countChildEntryBytes(end - lastSlash - 1)
+    if (entryBytes > 0) this.#entryBytesByParentHash.set(parentHash, entryBytes)
+    else this.#entryBytesByParentHash.delete(parentHash)
+  }
+
+  #addEphemeral(session: bigint, key: ByteString): void {
+    this.#ephemeralsBySession.getOrInsertComputed(session, () => new Set()).add(key)
+  }
+
+  #listEphemerals(session: bigint): readonly ByteSpan[] {
+    const keys = [...(this.#ephemeralsBySession.get(session) ?? [])]
+    return keys.map(key => new ByteSpan(Buffer.from(key, 'latin1'), 0, key.length))
+  }
+}
