@@ -4,7 +4,7 @@ import { formatFullList } from '../src/base/text/format.ts'
 import type { InstallationCopy, MemberEdit } from '../src/plan/actions/membership.ts'
 import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, lane, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
-import type { Check, IsDeadCheck } from '../src/plan/checks.ts'
+import type { Check, IsDeadCheck, MemberPorts } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listRollouts } from '../src/plan/estimate.ts'
 import {
@@ -49,6 +49,8 @@ export interface MembershipOptions extends MemberRolloutOptions {
   readonly deadChecks: readonly IsDeadCheck[]
   /** The only server, if it has no id yet. */
   readonly standaloneNode: NodeName | undefined
+  /** The ports on which the members that stay listen now. */
+  readonly memberPorts: MemberPorts
 }
 
 type Stages = readonly Stage<Action, Check>[]
@@ -89,6 +91,7 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
             .flatMap(node => editSteps(node, options)),
           listsGate(runningNodesAfter, [lastMove.list], options),
           inSyncGate(runningNodesAfter, lastMove.list, options),
+          samePortsGate(options),
         ]),
       ),
     },
@@ -249,6 +252,14 @@ const sameAsModelGate = (
     `${node} runs as ${model} does`,
     { ask: 'same-as-model', node, model, serves },
     { ...timeouts.cluster, within: 0, steady: 0 },
+  )
+
+const samePortsGate = ({ memberPorts, timeouts }: MembershipOptions): Gate<Check> =>
+  gate(
+    'same-ports',
+    'The members that stay listen on the ports that they had',
+    { ask: 'same-ports', members: memberPorts },
+    { ...timeouts.cluster, steady: 0 },
   )
 
 const listsGate = (

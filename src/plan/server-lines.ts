@@ -14,6 +14,8 @@ const listedServerSchema = z.strictObject({
   electionPort: portSchema,
   clientHost: hostNameSchema.exactOptional(),
   clientPort: portSchema.exactOptional(),
+  secureClientHost: hostNameSchema.exactOptional(),
+  secureClientPort: portSchema.exactOptional(),
   isObserver: z.boolean(),
   group: z.int().min(0),
   weight: z.int().min(0),
@@ -52,14 +54,29 @@ export function formatGroupKeys(serverRoles: ServerRoles): ReadonlyMap<string, s
 
 export const formatHost = (host: string): string => (host.includes(':') ? `[${host}]` : host)
 
-export function formatServerLine(server: ListedServer): string {
-  const { id, host, quorumPort, electionPort, isObserver, clientHost, clientPort } = server
-  const clientSuffix = clientPort ? `;${clientHost ? `${formatHost(clientHost)}:` : ''}${clientPort}` : ''
-  return `server.${id}=${formatHost(host)}:${quorumPort}:${electionPort}${isObserver ? ':observer' : ''}${clientSuffix}`
+function formatClientAddress(host: string | undefined, port: number | undefined): string {
+  if (port === undefined) return ''
+  return host === undefined ? `${port}` : `${formatHost(host)}:${port}`
 }
 
-export const formatServerList = (serverList: ServerList): readonly string[] => [
-  ...serverList.map(formatServerLine),
+function formatClientPart({ clientHost, clientPort, secureClientHost, secureClientPort }: ListedServer): string {
+  const plain = formatClientAddress(clientHost, clientPort)
+  const secure = formatClientAddress(secureClientHost, secureClientPort)
+  return `;${plain};${secure}`.replace(/;+$/, '')
+}
+
+/** The lines that a file or a running server has now, each with its text from the first `;` on. */
+type PresentLines = readonly { readonly id: number; readonly clientPart: string }[]
+
+/** A server that has a line in `presentLines` keeps its client addresses: ZooKeeper closes a port that a new line omits. */
+export function formatServerLine(server: ListedServer, presentLines: PresentLines = []): string {
+  const { id, host, quorumPort, electionPort, isObserver } = server
+  const clientPart = presentLines.find(line => line.id === id)?.clientPart ?? formatClientPart(server)
+  return `server.${id}=${formatHost(host)}:${quorumPort}:${electionPort}${isObserver ? ':observer' : ''}${clientPart}`
+}
+
+export const formatServerList = (serverList: ServerList, presentLines: PresentLines = []): readonly string[] => [
+  ...serverList.map(server => formatServerLine(server, presentLines)),
   ...[...formatGroupKeys(serverList)].map(groupKeyAndValue => groupKeyAndValue.join('=')),
 ]
 

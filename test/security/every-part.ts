@@ -258,6 +258,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
 
 export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'same-machine': { ask: 'same-machine', node: 'm1' },
+  'same-ports': { ask: 'same-ports', members: [{ node: 'm1', ports: [2181, 2281] }] },
   'same-as-model': { ask: 'same-as-model', node: 'm1', model: 'm2', serves: true },
   'masters-reach-agent': { ask: 'masters-reach-agent', node: 'a1' },
   'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },

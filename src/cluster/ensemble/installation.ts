@@ -204,7 +204,7 @@ export async function readInstallation(
   const ownServerLine =
     zooCfgServers.find(({ id }) => isStandalone || id === myid) ?? zooCfgServers.find(({ id }) => id === expected?.id)
   const clientHost = ownServerLine?.clientHost ?? normalizeHost(zooCfg.get('clientPortAddress') ?? '')
-  const secureClientHost = normalizeHost(zooCfg.get('secureClientPortAddress') ?? '')
+  const secureClientHost = ownServerLine?.secureClientHost ?? normalizeHost(zooCfg.get('secureClientPortAddress') ?? '')
   return {
     config: zooCfgPath,
     dynamicConfig: dynamicCfgPath,
@@ -216,7 +216,7 @@ export async function readInstallation(
     dataLogDir: dataLogDir ?? dataDir,
     clientPort: ownServerLine?.clientPort ?? (Number(zooCfg.get('clientPort')) || undefined),
     clientHost: clientHost && !isWildcardAddress(clientHost) ? clientHost : undefined,
-    secureClientPort: Number(zooCfg.get('secureClientPort')) || undefined,
+    secureClientPort: ownServerLine?.secureClientPort ?? (Number(zooCfg.get('secureClientPort')) || undefined),
     secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
     properties:
       process &&

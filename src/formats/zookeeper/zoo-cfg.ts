@@ -30,6 +30,13 @@ export interface ZooCfgServer {
   readonly weight: number
   readonly clientHost: string | undefined
   readonly clientPort: number | undefined
+  /** The same two for TLS, which a line may have from 3.10 on. */
+  readonly secureClientHost: string | undefined
+  readonly secureClientPort: number | undefined
+  /** The line from its first `;` on, as it stands in the file. */
+  readonly clientPart: string
+  /** False if the line says more than the fields here, such as a second address, or what a later release has added. */
+  readonly isUnderstood: boolean
   /** The whole line, as a server writes it. */
   readonly line: string
 }
@@ -37,7 +44,56 @@ export interface ZooCfgServer {
 /** ZooKeeper reads `server.01` as `server.1`, and so the keys of groups and weights. */
 export const normalizeListKey = (key: string): string => key.replace(/^(server|group|weight)\.0+(?=\d)/, '$1.')
 
-/** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
+interface ClientAddress {
+  readonly host: string | undefined
+  readonly port: number
+}
+
+/** Parses `[HOST:]PORT`. */
+function parseClientAddress(text: string): ClientAddress | undefined {
+  const [, host, port] = /^(?:(\[[^\]]*\]|[^[\]|;]+):)?(\d+)$/.exec(text.trim()) ?? []
+  return port === undefined ? undefined : { host, port: Number(port) }
+}
+
+/** A server writes the host of each client address, and leaves out an empty end. */
+const formatClientAddresses = (addresses: readonly (ClientAddress | undefined)[]): string =>
+  addresses
+    .map(address => (address ? `;${address.host ?? '0.0.0.0'}:${address.port}` : ';'))
+    .join('')
+    .replace(/;+$/, '')
+
+const singlePeerAddressPattern = /^(\[[^\]]*\]|[^:|]*):\d+:\d+(:\s*(observer|participant))?$/i
+
+/** Parses the value of a line `server.N=HOST:2888:3888[|…][:observer][;[[HOST:]2181][;[HOST:]2281]]`. */
+function parseServerLine(key: string, value: string): Omit<ZooCfgServer, 'group' | 'weight'> {
+  const [peerPart = '', ...clientTexts] = value.split(';')
+  const [, host = '', quorumPort = 0, electionPort = 0] =
+    /^(\[[^\]]*\]|[^:]*)(?::(\d+)(?::(\d+))?)?/.exec(peerPart) ?? []
+  const defaultRole = /:\s*(observer|participant)\b/i.test(peerPart) ? '' : ':participant'
+
+  const clientPart = value.slice(peerPart.length)
+  const clientAddresses = clientTexts.slice(0, 2).map(parseClientAddress)
+  const [client, secureClient] = clientAddresses
+  const areClientsUnderstood = clientTexts.every((text, index) => text.trim() === '' || clientAddresses[index])
+  const writtenClientPart = areClientsUnderstood ? formatClientAddresses(clientAddresses) : clientPart
+
+  return {
+    id: Number(key.slice('server.'.length)),
+    host: normalizeHost(host),
+    quorumPort: Number(quorumPort),
+    electionPort: Number(electionPort),
+    isObserver: /:\s*observer\b/i.test(peerPart),
+    clientHost: client?.host && normalizeHost(client.host),
+    clientPort: client?.port,
+    secureClientHost: secureClient?.host && normalizeHost(secureClient.host),
+    secureClientPort: secureClient?.port,
+    clientPart,
+    isUnderstood: areClientsUnderstood && singlePeerAddressPattern.test(peerPart.trim()),
+    line: `${key}=${peerPart.trim()}${defaultRole}${writtenClientPart}`,
+  }
+}
+
+/** Parses the lines `server.N`, with their groups and weights, and sorts them by id. */
 export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer[] {
   const groupByServerId = new Map(
     [...settings].flatMap(([key, ids]) =>
@@ -51,23 +107,12 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
   return [...settings]
     .filter(([settingKey]) => /^server\.\d{1,15}$/.test(settingKey))
     .map(([key, serverSpec]): ZooCfgServer => {
-      const [peerSpec = '', clientAddress = ''] = serverSpec.split(';')
-      const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(clientAddress.trim()) ?? []
-      const defaultRole = /:(observer|participant)\b/i.test(peerSpec) ? '' : ':participant'
-      const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerSpec) ?? []
-      const serverId = Number(key.slice('server.'.length))
-      const serverWeight = Number(settingByNormalKey.get(`weight.${serverId}`) ?? 1)
+      const server = parseServerLine(key, serverSpec)
+      const weight = Number(settingByNormalKey.get(`weight.${server.id}`) ?? 1)
       return {
-        line: `${key}=${peerSpec.trim()}${defaultRole}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
-        id: serverId,
-        host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peerSpec)?.[0] ?? ''),
-        quorumPort: Number(quorumPort),
-        electionPort: Number(electionPort),
-        isObserver: /:observer\b/i.test(peerSpec),
-        group: groupByServerId.get(serverId) ?? 0,
-        weight: Number.isSafeInteger(serverWeight) ? serverWeight : 1,
-        clientHost: clientHost && normalizeHost(clientHost),
-        clientPort: clientPort === undefined ? undefined : Number(clientPort),
+        ...server,
+        group: groupByServerId.get(server.id) ?? 0,
+        weight: Number.isSafeInteger(weight) ? weight : 1,
       }
     })
     .toSorted((a, b) => a.id - b.id)
@@ -87,3 +132,22 @@ export const isWildcardAddress = (host: string): boolean => /^(0\.0\.0\.0|\[?[0:
 export const isLoopbackHost = (host: string): boolean => host === 'localhost' || host === '127.0.0.1'
 
 export const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
+
+const hourMs = 60 * 60 * 1000
+const msByUnit: ReadonlyMap<string, number> = new Map([
+  ['ms', 1],
+  ['s', 1000],
+  ['m', 60 * 1000],
+  ['h', hourMs],
+  ['d', 24 * hourMs],
+])
+
+/** Parses `autopurge.purgeInterval`: hours, or from 3.10 on a number with a unit. Returns undefined if it is neither. */
+export function parsePurgeInterval(text: string): { readonly ms: number; readonly hasUnit: boolean } | undefined {
+  const [, count, unit] = /^([+-]?\d+)(ms|MS|[smhdSMHD])?$/.exec(text) ?? []
+  if (count === undefined) return undefined
+  return { ms: Number(count) * (msByUnit.get(unit?.toLowerCase() ?? 'h') ?? 0), hasUnit: unit !== undefined }
+}
+
+/** 3.10 keeps the interval's milliseconds in 32 bits, which is less than 25 days. */
+export const maxPurgeIntervalMs = 2 ** 31 - 1

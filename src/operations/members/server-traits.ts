@@ -30,25 +30,42 @@ export type ServerTraits = z.infer<typeof serverTraitsSchema>
 
 const traitsScript = readScript(import.meta, 'scripts/server-traits.sh')
 
+const runTraitsScript = async (ctx: ClusterContext, node: NodeName, { pid }: ZookeeperProcess): Promise<string> =>
+  runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
+    runAs: 'root',
+    variables: { pid, unit: getZookeeperServerSettings(ctx, node).unit },
+    timeoutMs: 30_000,
+  })
+
+/** Leaves out the ports that the kernel may have chosen, and those that depend on who leads. */
+function parseLastingPorts(ctx: ClusterContext, node: NodeName, setup: ZookeeperSetup, scriptOutput: string): number[] {
+  const byRole = listPortsByRole(setup)
+  const clientPorts = [getEnsembleMember(ctx, node).clientPort, setup.clientPort, setup.secureClientPort]
+  const ports = parseListeningSockets(scriptOutput)
+    .filter(({ isOwn, port }) => isOwn && !byRole.includes(port))
+    .filter(({ mayBeRandom, port }) => !mayBeRandom || clientPorts.includes(port))
+    .map(({ port }) => port)
+  return [...new Set(ports)]
+}
+
+/** Returns undefined if the server does not run. */
+export async function readListeningPorts(ctx: ClusterContext, node: NodeName): Promise<readonly number[] | undefined> {
+  const setup = await inspectMemberHost(ctx, node)
+  if (!setup.process) return undefined
+  const scriptOutput = await runTraitsScript(ctx, node, setup.process)
+  return parseLastingPorts(ctx, node, setup, scriptOutput).toSorted((a, b) => a - b)
+}
+
 /** Returns undefined if the server does not run. */
 export async function readServerTraits(ctx: ClusterContext, node: NodeName): Promise<ServerTraits | undefined> {
   const zookeeperSetup = await inspectMemberHost(ctx, node)
   const { process } = zookeeperSetup
   if (!process) return undefined
-  const scriptOutput = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its server', traitsScript, {
-    runAs: 'root',
-    variables: { pid: process.pid, unit: getZookeeperServerSettings(ctx, node).unit },
-    timeoutMs: 30_000,
-  })
-  const byRole = listPortsByRole(zookeeperSetup)
-  const { clientPort } = getEnsembleMember(ctx, node)
-  const listeningPorts = parseListeningSockets(scriptOutput)
-    .filter(({ isOwn, mayBeRandom, port }) => isOwn && (!mayBeRandom || port === clientPort) && !byRole.includes(port))
-    .map(({ port }) => port)
+  const scriptOutput = await runTraitsScript(ctx, node, process)
   const openForWritePaths = [...scriptOutput.matchAll(/^writes (.*)$/gm)].map(([, openPath = '']) => openPath)
   return {
     options: listJvmOptions(process),
-    ports: [...new Set(listeningPorts)],
+    ports: parseLastingPorts(ctx, node, zookeeperSetup, scriptOutput),
     logins: (await offersDigestMd5(ctx, node, zookeeperSetup)) ? ['DIGEST-MD5'] : [],
     logFiles: openForWritePaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
     dependents: Object.fromEntries(

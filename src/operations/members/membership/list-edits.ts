@@ -36,7 +36,7 @@ export function listServerListEdits(settings: ZooSettings, newList: ServerList):
       oldServers.length > 1 && oldServers.some(old => old.id === id && old.isObserver === isObserver),
   )
   const newLines = [
-    ...newList.filter(server => !unchangedServers.includes(server)).map(formatServerLine),
+    ...newList.filter(server => !unchangedServers.includes(server)).map(server => formatServerLine(server, oldServers)),
     ...[...groupKeys].flatMap(([groupKey, value]) => (settings.get(groupKey) === value ? [] : `${groupKey}=${value}`)),
   ]
   const newSettings = parseZooCfg(newLines.join('\n'))

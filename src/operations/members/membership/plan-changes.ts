@@ -31,6 +31,7 @@ import { describeLeftOutTrials } from '../trial/gates.ts'
 import { assertServerIsDead, buildIsDeadCheck, describeClients } from './leaving-server.ts'
 import { listKeyPattern } from './list-edits.ts'
 import { getListAfter, type MembershipChange, orderMembershipChanges } from './safe-order.ts'
+import { readMemberPorts } from './same-ports-gate.ts'
 import type { EnsembleSurvey } from './survey.ts'
 
 export interface MembershipFlags extends PlanFlags {
@@ -150,7 +151,9 @@ export async function planChanges(
     describeRoles(memberRoles),
     ...(await describeLeftOutTrials(ctx, restartedNodes)),
   )
+  const stayers = [...setups.keys()].filter(node => !leavers.includes(node))
   const plan = buildMembershipPlan(moves, {
+    memberPorts: await readMemberPorts(ctx, stayers),
     ...{ ...rolloutOptions, title, notes: planNotes, donorNode: donor, newMachines, deadChecks, standaloneNode },
     editsByNode: new Map([...editsByNode, ...(standaloneNode ? [[standaloneNode, { id: 1 }] as const] : [])]),
     backupSteps: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],

@@ -2,6 +2,7 @@
 
 import { ignoreMissing, OperationError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
+import { formatFullList } from '../../../base/text/format.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
 import {
@@ -14,12 +15,15 @@ import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-clie
 import { parseZooCfg, parseZooCfgServers, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { listKeyPattern } from './list-edits.ts'
 
 const configPath = '/zookeeper/config'
 
 interface RunningList {
   readonly servers: readonly ZooCfgServer[]
   readonly version: bigint
+  /** The lines and keys that a list of dcosctl's would lack. */
+  readonly unknownParts: readonly string[]
 }
 
 async function readRunningList(client: BatchClient): Promise<RunningList> {
@@ -29,7 +33,12 @@ async function readRunningList(client: BatchClient): Promise<RunningList> {
   )
   const dynamicSettings = parseZooCfg(getDataReply.buffer()?.toString() ?? '')
   const [versionHex = '0'] = /^[0-9a-f]{1,16}$/.exec(dynamicSettings.get('version') ?? '') ?? []
-  return { servers: parseZooCfgServers(dynamicSettings), version: BigInt(`0x${versionHex}`) }
+  const servers = parseZooCfgServers(dynamicSettings)
+  const unknownParts = [
+    ...servers.filter(({ isUnderstood }) => !isUnderstood).map(({ line }) => line),
+    ...[...dynamicSettings.keys()].filter(key => key !== 'version' && !listKeyPattern.test(key)),
+  ]
+  return { servers, version: BigInt(`0x${versionHex}`), unknownParts }
 }
 
 const fetchRunningList = (ctx: ClusterContext, serversToAsk: readonly NodeName[]): Promise<RunningList> =>
@@ -72,12 +81,14 @@ export const reconfigHandler: ActionHandler<'reconfig'> = {
     // A new server tells its own list.
     const existingNodes = nodes.filter(node => from.some(({ name }) => name === node))
     const sendReconfig = async (client: BatchClient): Promise<void> => {
-      const { servers: running, version } = await readRunningList(client)
+      const { servers: running, version, unknownParts } = await readRunningList(client)
       if (haveSameRoles(running, to)) return
       if (!haveSameRoles(running, from))
         throw new OperationError(`ZooKeeper runs with ${describeServerRoles(running)}, which the plan does not expect`)
+      if (unknownParts.length > 0)
+        throw new OperationError(`ZooKeeper runs with ${formatFullList(unknownParts)}, which dcosctl can't carry over`)
       // Only a request with the whole list may have groups.
-      const newServerListText = formatServerList(to).join(',')
+      const newServerListText = formatServerList(to, running).join(',')
       await client.call(opCodes.reconfig, 'reconfig', requestWriter =>
         requestWriter.buffer(null).buffer(null).string(newServerListText).long(version),
       )

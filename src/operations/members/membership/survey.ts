@@ -52,10 +52,7 @@ export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly
   for (const [node, { pendingEdit: pendingCfgEdit, myidProblem, servers, settings }] of setupByNode) {
     if ((pendingCfgEdit ?? myidProblem) !== undefined && !leavingNodes.includes(node))
       await refuseIfSettingsChanged(ctx)
-    if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => /\||;.*;/.test(line) || !electionPort))
-      throw refusedError(
-        `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,
-      )
+    assertListIsUnderstood(node, { servers, settings })
   }
   // By name, so that an election does not change the plan.
   const stayingVoters = memberRoles
@@ -67,6 +64,23 @@ export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly
   const allServerLines = [...setupByNode.values()].flatMap(({ servers }) => servers)
   const serverList = members.map(member => findListedServer(member, allServerLines)).toSorted((a, b) => a.id - b.id)
   return { memberRoles, setups: setupByNode, list: serverList, donor: donor.node }
+}
+
+function assertListIsUnderstood(
+  node: NodeName,
+  { servers, settings }: Pick<ZookeeperSetup, 'servers' | 'settings'>,
+): void {
+  if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => line.includes('|') || !electionPort))
+    throw refusedError(
+      `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,
+    )
+
+  const strangeServer = servers.find(({ isUnderstood }) => !isUnderstood)
+  if (strangeServer)
+    throw refusedError(
+      `dcosctl does not understand all of the line ${strangeServer.line} on ${node}, so it can't write such lines.`,
+      'update dcosctl, or change the members by hand',
+    )
 }
 
 const isOwnHost = (host: string): boolean => isWildcardAddress(host) || isLoopbackHost(host)
@@ -81,11 +95,16 @@ function findListedServer(member: EnsembleMember, allLines: readonly ZooCfgServe
   return moveServer({ ...(anyLine ? toListedServer(name, anyLine) : lineDefaults), name, id, host, isObserver }, host)
 }
 
-export function toListedServer(
-  memberName: NodeName,
-  { line: _, clientHost, clientPort, ...serverFields }: ZooCfgServer,
-): ListedServer {
-  return { name: memberName, ...serverFields, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
+export function toListedServer(name: NodeName, line: ZooCfgServer): ListedServer {
+  const { id, host, quorumPort, electionPort, isObserver, group, weight } = line
+  const { clientHost, clientPort, secureClientHost, secureClientPort } = line
+  return {
+    ...{ name, id, host, quorumPort, electionPort, isObserver, group, weight },
+    ...(clientHost && { clientHost }),
+    ...(clientPort && { clientPort }),
+    ...(secureClientHost && { secureClientHost }),
+    ...(secureClientPort && { secureClientPort }),
+  }
 }
 
 /** Returns the same line for another host. */
@@ -93,6 +112,7 @@ export const moveServer = (server: ListedServer, newHost: string): ListedServer 
   ...server,
   host: newHost,
   ...(server.clientHost && !isOwnHost(server.clientHost) && { clientHost: newHost }),
+  ...(server.secureClientHost && !isOwnHost(server.secureClientHost) && { secureClientHost: newHost }),
 })
 
 /** Names the lines of a server's list, and gives them the hosts under which the others know them. */

@@ -242,13 +242,15 @@ export async function tryLoginAndTree(
 /** Nobody else can reach the trial, so dcosctl may read all znodes. ZooKeeper 3.4 runs a single voter as standalone. */
 export const listOnlyVoterLines = (
   ownLine: string | undefined,
-  { clientPort, clientHost }: Pick<ZookeeperSetup, 'clientPort' | 'clientHost'>,
+  setup: Pick<ZookeeperSetup, 'clientPort' | 'clientHost' | 'secureClientPort' | 'secureClientHost'>,
 ): readonly string[] => [
   ...(ownLine === undefined
     ? // A standalone server may have these only in a server line, and the trial has none.
       omitFalse(
-        clientPort !== undefined && `clientPort=${clientPort}`,
-        clientHost !== undefined && `clientPortAddress=${clientHost}`,
+        setup.clientPort !== undefined && `clientPort=${setup.clientPort}`,
+        setup.clientHost !== undefined && `clientPortAddress=${setup.clientHost}`,
+        setup.secureClientPort !== undefined && `secureClientPort=${setup.secureClientPort}`,
+        setup.secureClientHost !== undefined && `secureClientPortAddress=${setup.secureClientHost}`,
       )
     : [ownLine.replace(/:observer\b/i, ':participant'), 'standaloneEnabled=false']),
   'leaderServes=yes',

@@ -123,6 +123,7 @@ const ofMembers: readonly Check['ask'][] = [
   'members-can-start',
   'same-server',
   'same-as-model',
+  'same-ports',
   'members-can-upgrade',
   'member-has-settings',
   'machine-is-empty',

@@ -31,6 +31,22 @@ serverCnxnFactory=x`
   ])
 })
 
+test.each([
+  [';2181;2281', { clientPort: 2181, secureClientPort: 2281 }, ';0.0.0.0:2181;0.0.0.0:2281'],
+  [';;ZK1:2281', { clientPort: undefined, secureClientHost: 'zk1', secureClientPort: 2281 }, ';;ZK1:2281'],
+  [';[::]:2181;', { clientHost: '::', clientPort: 2181, secureClientPort: undefined }, ';[::]:2181'],
+])('a line that ends with %s has its client addresses', (ending, fields, written) => {
+  expect(parseZooCfgServers(parseZooCfg(`server.1=zk1:2888:3888${ending}`))).toMatchObject([
+    { ...fields, clientPart: ending, isUnderstood: true, line: `server.1=zk1:2888:3888:participant${written}` },
+  ])
+})
+
+test('a line with a part that no known release has keeps that part', () => {
+  expect(parseZooCfgServers(parseZooCfg('server.1=zk1:2888:3888;2181;2281;quic'))).toMatchObject([
+    { clientPort: 2181, isUnderstood: false, line: 'server.1=zk1:2888:3888:participant;2181;2281;quic' },
+  ])
+})
+
 test('a byte-order mark or a no-break space is no white space for Java', () => {
   expect([...parseZooCfg('\ufeffdataDir=/a\u00a0\n\\ tickTime\\t=\\ 1')]).toEqual([
     ['\ufeffdataDir', '/a\u00a0'],

@@ -381,3 +381,46 @@ test('a machine is not empty if its own zoo.cfg names other folders with data', 
 
   expect(findData()).toBe(`${folder}/other logs/version-2`)
 })
+
+describe('the ports of the servers that stay', () => {
+  const listening = (...ports: readonly number[]) =>
+    `own 7\n${ports.map(port => `listens 00000000:${port.toString(16)} 7\n`).join('')}`
+
+  test('stay in a line that gets another role', () => {
+    const settings = parseZooCfg('server.1=zk1:2888:3888\nserver.2=zk2:2888:3888:observer;2181;zk2:2281')
+
+    expect(listServerListEdits(settings, listOf(1, 2))).toEqual([expect.stringMatching(/:3888;2181;zk2:2281$/)])
+  })
+
+  test('are in the lists of the plan', async () => {
+    const { plan, edit } = await ensemble(5)
+    edit([1, 2, 3, 4, 5], /clientPort=2181\n/, '')
+    edit([1, 2, 3, 4, 5], /:3888/g, ':3888;2181;2281')
+
+    expect(noteTexts(await plan({ remove: ['zk2'] }))).toContain('- server.2=zk2:2888:3888;2181;2281')
+  })
+
+  test.each([';2181;2281;2381', ':participant:zone-a', ';unix:/run/zk'])(
+    'a line that ends with %s is refused',
+    async ending => {
+      const { plan, edit } = await ensemble(5)
+      edit([1, 2, 3, 4, 5], /zk4:2888:3888/, `$&${ending}`)
+
+      await expect(plan({ remove: ['zk2'] })).rejects.toThrow('does not understand all of the line server.4=')
+    },
+  )
+
+  test('are looked for at the end', async () => {
+    const { plan, prints, ask } = await ensemble(5)
+    prints(3, 'dependent', listening(2181, 2281, 2888))
+    const { stages } = await plan({ remove: ['zk2'] })
+    const lastPart = stages.at(-1)?.parts.at(-1)
+    const check = lastPart?.kind === 'gate' ? lastPart.check : expect.unreachable()
+
+    // Only a leader has 2888.
+    prints(3, 'dependent', listening(2181, 2281))
+    expect(await ask(check)).toMatchObject({ well: true })
+    prints(3, 'dependent', listening(2181))
+    expect(await ask(check)).toMatchObject({ well: false, saw: 'zk3 no longer listens on port 2281' })
+  })
+})
