@@ -7,7 +7,7 @@ import { buildAgeIdentityFlag, withIdentity } from '../../src/cli/run-flags.ts'
 export default class InspectZookeeper extends BaseCommand {
   static override summary = 'Show what is in ZooKeeper snapshots and transaction logs.'
   static override description =
-    `Works on copied files, a backup, or the data folder of a live server, and changes nothing. Reads files of ZooKeeper 3.4 to 3.9.
+    `Works on copied files, a backup, or the data folder of a live server, and changes nothing. Reads files of ZooKeeper 3.4 to 3.10.
 With --json, the first line describes the whole state, and each further line is one znode.
 
 ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transactions are missing at the end" })}`

@@ -38,7 +38,7 @@ ${runExitCodesHelp}`
     },
     {
       description: "Upgrade ZooKeeper from Apache's archive:",
-      command: '<%= config.bin %> upgrade --to 3.9.5 --archive zk.tar.gz --sha512 HEX --plan',
+      command: '<%= config.bin %> upgrade --to 3.9.7 --archive zk.tar.gz --sha512 HEX --plan',
     },
   ]
   static override args = {

@@ -23,6 +23,7 @@ import { getClusterKindAdapter } from '../context/kind.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
 import { leadsOnlyItself } from './lone-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
+import { noteSeenRelease } from './seen-releases.ts'
 import { describeStray, isStray, noteWhetherStray } from './stray-members.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
 
@@ -74,6 +75,7 @@ export const fetchZookeeperStateEvenIfReadOnly = (
       const isAlone = await leadsOnlyItself(ctx, node, answer, () => sendSrvr(ctx, node))
       const state = isAlone ? ({ ...answer, mode: 'standalone' } as const) : answer
       noteWhetherStray(ctx, node, state)
+      noteSeenRelease(ctx, state.version)
       return state
     },
     async (error: unknown) => {

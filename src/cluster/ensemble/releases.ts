@@ -1,65 +1,43 @@
-// Releases of ZooKeeper that are known to lose data, from its issue tracker and release notes. Pure.
+// The releases of ZooKeeper that dcosctl knows, and what each can do. Pure.
 
-interface KnownBug {
-  readonly issueId: number
-  readonly effect: string
-  /** Each range runs from the first affected release up to, but not including, the one with the fix. */
-  readonly ranges: readonly (readonly [from: string, fixed: string])[]
-}
+import { formatCount } from '../../base/text/format.ts'
 
-/** ZooKeeper's known data-loss bugs, worst first. */
-const knownBugs: readonly KnownBug[] = [
-  { issueId: 4925, effect: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
-  {
-    issueId: 4785,
-    effect: 'can lose transactions while a follower syncs',
-    ranges: [
-      ['3.5.10', '3.8.5'],
-      ['3.9.0', '3.9.2'],
-    ],
-  },
-  {
-    issueId: 4846,
-    effect: "can write data that it can't load again",
-    ranges: [
-      ['3.5.10', '3.8.5'],
-      ['3.9.0', '3.9.4'],
-    ],
-  },
-  { issueId: 3701, effect: 'can have two leaders if the disk of its log is full', ranges: [['3.5.0', '3.5.7']] },
-  {
-    issueId: 3911,
-    effect: 'loses committed writes if all crash during a sync',
-    ranges: [
-      ['3.5.0', '3.5.10'],
-      ['3.6.0', '3.6.3'],
-    ],
-  },
-  { issueId: 2960, effect: 'swaps dataDir and dataLogDir', ranges: [['3.4.11', '3.4.12']] },
-]
+/** The day on which the releases here, and the faults in `release-faults.ts`, were compared with Apache's website. */
+const releaseListDate = '2027-01-09'
 
-/** The last release of each series, or the newest known. An upgrade stops at one of them, even if it has a known bug. */
-export const lastReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.7.2', '3.8.6', '3.9.6']
+/** The last release of each line that Apache has ended. */
+const finalReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.7.2']
+
+/** The newest known release of each line that still gets fixes. */
+export const maintainedReleases: readonly string[] = ['3.8.8', '3.9.7', '3.10.0']
+
+/** The newest known release of each line, oldest line first. */
+export const newestOfEachLine: readonly string[] = [...finalReleases, ...maintainedReleases]
 
 export const isOlder = (version: string, b: string): boolean => version.localeCompare(b, 'en', { numeric: true }) < 0
 
-const listBugs = (version: string): readonly KnownBug[] =>
-  knownBugs.filter(({ ranges }) => ranges.some(([since, fixed]) => !isOlder(version, since) && isOlder(version, fixed)))
+/** Returns 3.9 for 3.9.7. */
+export const getReleaseLine = (version: string): string => version.slice(0, version.lastIndexOf('.'))
 
-function describeBug(version: string, bug: KnownBug | undefined): string | undefined {
-  const goodRelease = lastReleases.find(release => isOlder(version, release) && bug && !listBugs(release).includes(bug))
-  return bug && `${version} ${bug.effect} (ZOOKEEPER-${bug.issueId}); go to ${goodRelease}`
+/** Names a release in advice. A maintained line will get better ones than dcosctl knows, so it is named with a minimum. */
+export function formatAdvisedRelease(release: string): string {
+  if (!maintainedReleases.includes(release)) return release
+  return `the newest ${getReleaseLine(release)}, at least ${release}`
 }
 
-/** Describes a known data-loss bug of this version, or returns undefined if there is none. */
-export const describeKnownDataLossBug = (zookeeperVersion: string): string | undefined =>
-  describeBug(zookeeperVersion, listBugs(zookeeperVersion)[0])
+export function isNewerThanReleaseList(version: string): boolean {
+  const newestOfItsLine = newestOfEachLine.find(release => getReleaseLine(release) === getReleaseLine(version))
+  if (newestOfItsLine !== undefined) return isOlder(newestOfItsLine, version)
+  return newestOfEachLine.every(release => isOlder(release, version))
+}
 
-/** Describes a known data-loss bug that an upgrade would bring, unless its series has no better release. */
-export function describeNewDataLossBug(fromVersion: string, toVersion: string): string | undefined {
-  if (lastReleases.includes(toVersion)) return undefined
-  const newBug = listBugs(toVersion).find(targetVersionBug => !listBugs(fromVersion).includes(targetVersionBug))
-  return describeBug(toVersion, newBug)
+const dayMs = 24 * 60 * 60 * 1000
+
+/** Returns undefined for a release that dcosctl knows. */
+export function describeUntestedRelease(version: string, nowMs: number): string | undefined {
+  if (!isNewerThanReleaseList(version)) return undefined
+  const ageDays = Math.max(0, Math.floor((nowMs - Date.parse(releaseListDate)) / dayMs))
+  return `${version} is untested: dcosctl's list of releases is from ${releaseListDate}, and ${formatCount(ageDays, 'day')} old`
 }
 
 /** Other releases skip a logged multi with such a create, and say so only at DEBUG (ZOOKEEPER-4026). */
@@ -72,3 +50,6 @@ export const countsUnlistedFollowers = (zookeeperVersion: string): boolean => is
 /** Early releases of 3.5 and 3.6 end up with a leader that can't commit (ZOOKEEPER-3829). */
 export const canChangeListByRestarts = (zookeeperVersion: string): boolean =>
   ['3.4.14', '3.5.9', '3.5.10'].includes(zookeeperVersion) || !isOlder(zookeeperVersion, '3.6.2')
+
+/** From 3.10 on, a server's line may name its TLS port, and `autopurge.purgeInterval` may have a unit. */
+export const readsSettingsOf310 = (zookeeperVersion: string): boolean => !isOlder(zookeeperVersion, '3.10.0')

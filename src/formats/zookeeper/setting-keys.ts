@@ -1,4 +1,4 @@
-// The keys of zoo.cfg that a server of 3.9 reads (apache/zookeeper QuorumPeerConfig, and its system properties).
+// The keys of zoo.cfg that a server of 3.10 reads (apache/zookeeper QuorumPeerConfig, and its system properties).
 // It ignores other keys, and takes most malformed numbers and booleans for their defaults.
 
 /** Each key for TLS with clients has a twin for TLS between members. */
@@ -9,12 +9,13 @@ const toKeys = (spaceSeparatedKeys: string): readonly string[] =>
     .split(/\s+/)
 
 export const integerKeys = toKeys(`
-  admin.httpVersion admin.idleTimeout admin.rateLimiterIntervalInMS admin.serverPort autopurge.purgeInterval
+  admin.httpVersion admin.idleTimeout admin.rateLimiterIntervalInMS admin.serverPort
   autopurge.snapRetainCount bitHashCacheSize clientPortListenBacklog cnxTimeout commitLogCount
   commitProcessor.maxCommitBatchSize commitProcessor.maxReadBatchSize commitProcessor.numWorkerThreads
   commitProcessor.shutdownTimeout connectToLearnerMasterLimit electionAlg electionPortBindRetry
   fastleader.maxNotificationInterval fastleader.minNotificationInterval flushDelay fsync.warningthresholdms
-  globalOutstandingLimit initLimit largeRequestMaxBytes largeRequestThreshold leader.maxConcurrentDiffSyncs
+  globalOutstandingLimit initLimit kerberos.shutdownTimeoutMs multiRead.maxOps multiRead.maxResponseBytes
+  largeRequestMaxBytes largeRequestThreshold leader.maxConcurrentDiffSyncs
   leader.maxConcurrentSnapSyncs leader.maxTimeToWaitForEpoch leaderConnectDelayDuringRetryMs maxBatchSize maxClientCnxns
   maxCnxns maxGetChildrenResponseCacheSize maxResponseCacheSize maxSessionTimeout maxWriteQueuePollTime
   minSessionTimeout multiAddress.reachabilityCheckTimeoutMs nio.directBufferBytes nio.numSelectorThreads
@@ -39,11 +40,13 @@ export const booleanKeys = toKeys(`
 export const yesOrNoKeys = toKeys('forceSync leaderServes skipACL')
 
 const textKeys = toKeys(`
-  4lw.commands.whitelist admin.commandURL admin.serverAddress audit.impl.class dataDir dataLogDir
+  4lw.commands.whitelist admin.commandURL admin.serverAddress audit.impl.class autopurge.purgeInterval dataDir dataLogDir
   enforce.auth.schemes ensembleAuthName
   quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext
   sasl.serverconfig secureClientPortAddress serverCnxnFactory snapshot.compression.method snapshotSizeFactor superUser
   ssl.authProvider ssl.ciphersuites ssl.clientAuth ssl.context.supplier.class ssl.enabledProtocols
+  ssl.client.keyStore.location ssl.client.keyStore.passwordPath ssl.client.keyStore.type
+  ssl.server.trustStore.location ssl.server.trustStore.passwordPath ssl.server.trustStore.type
   ssl.handshakeDetectionTimeoutMillis ssl.keyStore.location ssl.keyStore.passwordPath ssl.keyStore.type ssl.protocol
   ssl.trustStore.location ssl.trustStore.passwordPath ssl.trustStore.type watchManagerName`)
 

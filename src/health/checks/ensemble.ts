@@ -15,7 +15,8 @@ import { createContainerSuggestion, isContainerLost } from '../../cluster/ensemb
 import { hasContainers, suggestMovingToBindMounts } from '../../cluster/ensemble/container/refusals.ts'
 import { suggestRenewingMembers } from '../../cluster/ensemble/identity.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
-import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
+import { describeKnownDataLossBug } from '../../cluster/ensemble/release-faults.ts'
+import { describeUntestedRelease, isNewerThanReleaseList } from '../../cluster/ensemble/releases.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
 import { hasAutopurge, isTemporaryFolder } from '../../cluster/ensemble/setting-risks.ts'
 import { suggestMovingData } from '../../cluster/host/next-boot.ts'
@@ -352,13 +353,21 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
   serverCheck({
     id: 'zookeeper-release',
     title: 'ZooKeeper: its release is not known to lose data',
-    why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added.",
+    why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added. A release that is newer than dcosctl's list is a note.",
     source: 'https://zookeeper.apache.org/releases.html',
     saw: allServerStats => [...new Set(allServerStats.map(({ version }) => version))].join(', '),
-    wanted: 'a release with the fix',
+    wanted: 'a release that is known, and has the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
-    findProblem: ({ version }) =>
-      version === undefined ? notMeasuredWarning('its version') : describeKnownDataLossBug(version),
+    findRemedy(allServerStats) {
+      const versions = allServerStats.flatMap(({ version }) => version ?? [])
+      if (versions.some(describeKnownDataLossBug) || !versions.some(isNewerThanReleaseList)) return undefined
+      return 'update dcosctl before you change the ensemble; backups and restores go on as before'
+    },
+    findProblem({ version }) {
+      if (version === undefined) return notMeasuredWarning('its version')
+      const untested = describeUntestedRelease(version, Date.now())
+      return untested === undefined ? describeKnownDataLossBug(version) : { message: untested, severity: 'note' }
+    },
   }),
 ]
 

@@ -37,13 +37,18 @@ import { trendHealthChecks } from './trends.ts'
 import { volumesKnownHealthCheck } from './volumes.ts'
 import { znodeSizeHealthCheck } from './znode-size.ts'
 import { zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
+import { zookeeperSecurityHealthCheck } from './zookeeper-security.ts'
 
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...quickHealthChecks,
   ...electionHealthChecks,
   { ...volumesKnownHealthCheck, needs: 'mesos' },
   { ...groupByHasNumberHealthCheck, needs: 'marathon' },
-  ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck, restoreFinishedHealthCheck]),
+  ...markAllAsRequiringFeature('plain-zookeeper', [
+    backupPossibleHealthCheck,
+    restoreFinishedHealthCheck,
+    zookeeperSecurityHealthCheck,
+  ]),
   { ...compareEveryZnodeHealthCheck, needs: 'shell' },
   ...markAllAsRequiringFeature('dcos', [
     masterCountHealthCheck,

@@ -32,6 +32,7 @@ import {
 import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { inspectServer } from './inspect-server.ts'
+import { findJavaProblem } from './java-version.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
 import { isMemberDown } from './order.ts'
 import { buildCheckProgramsScript } from './program-scripts.ts'
@@ -149,7 +150,12 @@ async function findUpgradeProblems(
 ): Promise<readonly string[]> {
   const host = await ctx.hosts.host(node)
   const [server] = await Promise.all([inspectServer(ctx, node), assertNodeCanRunSteps(host)])
-  const { problems, archiveProblems, settingLines, needsLogback } = findVersionStepNeeds(server, targetVersion)
+  const { problems, archiveProblems, settingLines, needsLogback, minJavaVersion } = findVersionStepNeeds(
+    server,
+    targetVersion,
+  )
+  const javaProblem =
+    minJavaVersion && (await findJavaProblem(ctx, node, { zookeeperVersion: targetVersion, minJavaVersion }))
   const { config: cfgPath } = getEnsembleMember(ctx, node)
   const edits = settingLines.length > 0 || (needsLogback && programSwitch !== undefined)
   const checkScripts = [
@@ -161,6 +167,7 @@ async function findUpgradeProblems(
   )
   return [
     ...problems,
+    ...(javaProblem ? [javaProblem] : []),
     ...(programSwitch ? archiveProblems : []),
     ...(edits && server.config !== cfgPath ? [`it reads ${server.config}, and the cluster file names ${cfgPath}`] : []),
     ...scriptResults.flatMap(({ exit, stderr }) => (exit === 0 ? [] : [formatOutputTail(stderr)])),

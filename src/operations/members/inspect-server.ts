@@ -79,6 +79,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   const zookeeperVersion = serverState.version ?? getOutputValues('jar')[0]
   if (zookeeperVersion === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
   const lacksLogback = getOutputValues('logback').length > 0 && !hostSetup.properties?.has('logback.configurationFile')
+  const sockets = parseListeningSockets(output)
   return {
     node,
     version: zookeeperVersion,
@@ -88,7 +89,8 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
         `${value}/`.includes(`${mentionedFolder}/`) ? [settingName] : [],
       ),
     getSetting: settingName => getZookeeperProperty(hostSetup, settingName),
-    portsOfOtherPrograms: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
+    ownPorts: sockets.filter(({ isOwn }) => isOwn).map(({ port }) => port),
+    portsOfOtherPrograms: sockets.filter(({ isOwn }) => !isOwn).map(({ port }) => port),
     hasOwnSettings: hostSetup.container === undefined,
     hasSnapshot: getOutputValues('snapshot').length > 0,
     largestSnapshotKib: getOutputValues('snapshot').reduce((largest, kib) => Math.max(largest, Number(kib) || 0), 0),

@@ -19,6 +19,7 @@ import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { planSettingsRollback } from './configure/plan.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
+import { listSettingsTooNewFor } from './old-version-settings.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from './plan-restart.ts'
 import { buildCheckSwitchScript } from './program-scripts.ts'
@@ -104,6 +105,7 @@ async function planUpgradeRollback(ctx: ClusterContext, state: RunState): Promis
         `${oldRelease.version} can no longer read the data of ${node}: ${unreadableReason}.`,
         suggest`stay on ${newRelease.version}; or set up a new ensemble with ${oldRelease.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
       )
+    assertVersionReadsSettings(ctx, node, oldRelease.version)
     const reverseSwitch = { home, isLink, from: newRelease, to: oldRelease }
     await assertCanSwitch(ctx, node, reverseSwitch)
     memberRollbacks.push({ node, lines, programs: reverseSwitch })
@@ -154,6 +156,16 @@ async function hasOldVersion(
   const versionCheckPromise = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, runOptions))
   const { exit } = (await ignoreMissing(versionCheckPromise, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
+}
+
+function assertVersionReadsSettings(ctx: ClusterContext, node: NodeName, version: string): void {
+  const setup = ctx.setupAtLogin?.get(node)
+  const problems = setup ? listSettingsTooNewFor(version, setup) : []
+  if (problems.length > 0)
+    throw refusedError(
+      `${node} can't be rolled back with its settings: ${problems.join('; ')}.`,
+      'change those settings on every member, and repeat this command',
+    )
 }
 
 async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programSwitch: ProgramSwitch): Promise<void> {

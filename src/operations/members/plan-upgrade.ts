@@ -14,10 +14,11 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember, getManagerOfMember } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
+import { describeKnownFault } from '../../cluster/ensemble/release-faults.ts'
 import { type ProgramSwitch, programSwitchSchema } from '../../plan/actions/member.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { changeNote, getNoteText, type Note, toPlanNotes, wayBackNote } from '../../plan/notes.ts'
+import { alsoInReport, changeNote, getNoteText, type Note, toPlanNotes, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getReleaseFolderName, loadArchive } from './archive.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
@@ -25,13 +26,14 @@ import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
 import { addMemberTimeEstimate, assessInstallCommand, getRolloutOptions } from './plan-restart.ts'
 import { describeLeftOutTrials } from './trial/gates.ts'
+import { checkVersionStep, knownBugRisk } from './upgrade-path.ts'
 import {
   type EnsembleUpgradeFlags,
   parseUpgradeRequest,
   readInstallSecrets,
   type UpgradeRequest,
 } from './upgrade-request.ts'
-import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
+import { describeRollbackLimit, findVersionStepNeeds } from './version-steps.ts'
 
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planEnsembleUpgrade(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
@@ -106,6 +108,7 @@ async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest
     requiredKib: Math.max(...inspectedServers.map(({ largestSnapshotKib }) => largestSnapshotKib)),
     notes: omitFalse(
       describeRoles(sortedMembers),
+      !risks.has(knownBugRisk) && describeFaultOfTarget(to),
       'archive' in upgradeRequest &&
         upToDateNodes.length > 0 &&
         `Not touched, because on ${to} already: ${formatFullList(upToDateNodes)}.`,
@@ -117,6 +120,12 @@ async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest
       ...(await describeLeftOutTrials(ctx, nodesToUpgrade)),
     ),
   }
+}
+
+/** The running release has this fault too, or the target is a stop on the way, so it needs no acceptance. */
+function describeFaultOfTarget(to: string): Note | false {
+  const fault = describeKnownFault(to)
+  return fault !== undefined && alsoInReport(changeNote(`Apache's ${fault}.`))
 }
 
 const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<InspectedServer> =>

@@ -33,7 +33,7 @@ export function parseUpgradeRequest(
   { to, archive, sha512, installCommand }: EnsembleUpgradeFlags,
 ): UpgradeRequest {
   if (to === undefined) throw usageError('Say which version of ZooKeeper to install, and how.', ...ways)
-  if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.5, not ${to}.`)
+  if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.7, not ${to}.`)
   if (archive !== undefined) refuseForContainers(clusterFile, 'image')
   if (archive !== undefined) return { to, archive: { source: parseSource(archive), sha512: parseDigest(sha512 ?? '') } }
   const installCommandLine = installCommand ?? clusterFile.upgrade.installCommand

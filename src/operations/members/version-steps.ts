@@ -2,65 +2,16 @@
 // A rule belongs here only if it writes a setting, or knows what a trial start can't show or can't advise.
 
 import { trustEmptySnapshotLine } from '../../../runbooks/upgrade-ensemble.ts'
-import { refusedError } from '../../base/errors.ts'
-import { suggest } from '../../base/text/suggestion.ts'
-import { describeNewDataLossBug, isOlder, knowsCreate2InMulti, lastReleases } from '../../cluster/ensemble/releases.ts'
-import { isZooFlagOn } from '../../formats/zookeeper/zoo-cfg.ts'
+import { isOlder, knowsCreate2InMulti } from '../../cluster/ensemble/releases.ts'
+import { isZooFlagOn, maxPurgeIntervalMs, parsePurgeInterval } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import type { Risk } from '../../plan/risks.ts'
-
-/** The risk of a release that is known to lose data. Users of packages can't always choose another. */
-const knownBugRisk = 'known-bug'
-
-/** ZooKeeper documents the step from each series to the next. */
-const stops = [...lastReleases, '3.10.0']
-
-const seriesOf = (version: string): string => version.slice(0, version.lastIndexOf('.'))
-const placeOf = (zookeeperVersion: string): number => stops.map(seriesOf).indexOf(seriesOf(zookeeperVersion))
-
-/** Confluent documents the step from 3.5 to 3.8. Before 3.4.6, a server can't follow 3.5's elections. */
-const isDocumented = (oldVersion: string, newVersion: string): boolean =>
-  seriesOf(oldVersion) === seriesOf(newVersion) ||
-  (!isOlder(oldVersion, '3.4.6') && placeOf(oldVersion) >= 0 && placeOf(newVersion) === placeOf(oldVersion) + 1) ||
-  (oldVersion === '3.5.10' && seriesOf(newVersion) === '3.8')
-
-/** @throws DcosctlError REFUSED for a downgrade */
-export function checkVersionStep(from: string, to: string): readonly Risk[] {
-  if (isOlder(to, from))
-    throw refusedError(
-      `${to} is older than ${from}.`,
-      suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
-    )
-  const dataLossBugText = describeNewDataLossBug(from, to)
-  const bugRisks = dataLossBugText
-    ? [{ name: knownBugRisk, extent: [to], description: `ZooKeeper ${dataLossBugText}.` }]
-    : []
-  if (isDocumented(from, to)) return bugRisks
-  const viaVersions: string[] = []
-  for (let nextStopVersion: string | undefined = from; nextStopVersion && !isDocumented(nextStopVersion, to);) {
-    const stopVersion: string = nextStopVersion
-    nextStopVersion = stops.findLast(
-      candidate => isOlder(stopVersion, candidate) && isOlder(candidate, to) && isDocumented(stopVersion, candidate),
-    )
-    if (nextStopVersion) viaVersions.push(nextStopVersion)
-  }
-  const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
-  return [
-    ...bugRisks,
-    {
-      name: 'undocumented-path',
-      extent: [`${from} to ${to}`],
-      description: `${from} to ${to} is not a documented upgrade.`,
-      ways: suggestions,
-    },
-  ]
-}
 
 /** What decides which settings a running server needs for another version. */
 export interface ServerFacts {
   readonly version: string
   /** Returns a setting of zoo.cfg, or else its system property. */
   getSetting(settingName: string): string | undefined
+  readonly ownPorts: readonly number[]
   readonly portsOfOtherPrograms: readonly number[]
   /** False if dcosctl may not edit zoo.cfg, as in a container. */
   readonly hasOwnSettings?: boolean
@@ -81,7 +32,12 @@ export interface VersionStepNeeds {
   readonly archiveProblems: readonly string[]
   readonly notes: readonly string[]
   readonly needsLogback: boolean
+  /** Set if the new version needs a newer Java than the old one. */
+  readonly minJavaVersion: number | undefined
 }
+
+const defaultAdminPort = 8080
+const prometheusProvider = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
 
 /** What 3.4 answers by default. From 3.5.3 on, only `srvr` is. */
 const wordsOf34 = 'conf,cons,crst,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,stmk,wchs'
@@ -92,10 +48,32 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
   const isUnset = (settingName: string) => getSetting(settingName) === undefined
   const isOn = (settingName: string) => isZooFlagOn(getSetting(settingName))
 
-  const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOtherPrograms.includes(8080)
+  const startsAdminServerByDefault = !isOlder(to, '3.5.0') && isOlder(to, '3.10.0')
+  const isAdminPortTaken = serverFacts.portsOfOtherPrograms.includes(defaultAdminPort)
   const isAdminServerUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')
+  const adminPort = Number(getSetting('admin.serverPort') ?? defaultAdminPort)
+  // Up to 3.9, every value but `false` turns it on. From 3.10 on, only `true` does.
+  const hasAdminServer =
+    !isOlder(serverFacts.version, '3.5.0') &&
+    getSetting('admin.enableServer') !== 'false' &&
+    serverFacts.ownPorts.includes(adminPort)
+  const losesAdminServer = crosses('3.10.0') && hasAdminServer && !isOn('admin.enableServer')
+  const losesMetricsPort =
+    crosses('3.10.0') &&
+    getSetting('metricsProvider.className') === prometheusProvider &&
+    isUnset('metricsProvider.httpPort')
+
   const losesDigestMd5 = serverFacts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(crosses)
   const losesHostnameCheck = isOn('sslQuorum') && crosses('3.9.0')
+  const hostnameCheckChange = isOlder(to, '3.9.6')
+    ? `${to} would not check the others' host names`
+    : `${to} would check the others' host names by other rules`
+  const isFipsModeOn = isUnset('fips-mode') ? !isOlder(serverFacts.version, '3.9.0') : isOn('fips-mode')
+  const gainsHostnameCheck =
+    isOn('sslQuorum') &&
+    isFipsModeOn &&
+    ['3.8.7', '3.9.6'].some(crosses) &&
+    getSetting('ssl.quorum.hostnameVerification')?.toLowerCase() !== 'false'
 
   const settingRules: readonly (readonly [isNeeded: boolean, line: string, why: string])[] = [
     [
@@ -110,14 +88,20 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
       `${to} would no longer answer your monitoring`,
     ],
     [
-      isAdminServerUnset && (crosses('3.5.0') || isAdminPortTaken),
+      isAdminServerUnset && startsAdminServerByDefault && (crosses('3.5.0') || isAdminPortTaken),
       'admin.enableServer=false',
       isAdminPortTaken ? 'another program has port 8080' : `${to} would open an HTTP server on port 8080`,
     ],
     [
+      losesAdminServer && isUnset('admin.enableServer'),
+      'admin.enableServer=true',
+      `${to} would close the AdminServer on port ${adminPort}`,
+    ],
+    [losesMetricsPort, 'metricsProvider.httpPort=7000', `${to} has no default for it, and would not start`],
+    [
       isUnset('fips-mode') && !isOlder(to, '3.9.0') && (losesDigestMd5 || losesHostnameCheck),
       'fips-mode=false',
-      losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : `${to} would not check the others' host names`,
+      losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : hostnameCheckChange,
     ],
   ]
   const neededSettingRules = settingRules.filter(([isNeeded]) => isNeeded)
@@ -127,6 +111,12 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
     problems: omitFalse(
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
       crosses('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
+      crosses('3.10.0') &&
+        (parsePurgeInterval(getSetting('autopurge.purgeInterval') ?? '')?.ms ?? 0) > maxPurgeIntervalMs &&
+        `${to} miscounts an autopurge.purgeInterval above 596 hours, and may never purge; lower it`,
+      losesAdminServer &&
+        !isUnset('admin.enableServer') &&
+        `${to} would close the AdminServer on port ${adminPort}; set admin.enableServer to true or false`,
     ),
     archiveProblems: omitFalse(
       crosses('3.8.0') &&
@@ -150,11 +140,16 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
       (crosses('3.8.6') || crosses('3.9.5')) &&
         !isUnset('secureClientPort') &&
         `Java clients with the library of ${to} don't look up a server in reverse DNS: its certificate must have the name that they use.`,
+      gainsHostnameCheck &&
+        `${to} checks the other members' host names in FIPS mode too: their certificates must have the names in zoo.cfg.`,
+      crosses('3.10.0') &&
+        `${to} deletes a container znode that has had no child for its first 5 minutes. To keep those, give Java -Dznode.container.maxNeverUsedIntervalMs=0.`,
       crosses('3.10.0') &&
         isOn('sslQuorum') &&
         `${to} does not look up the other members in reverse DNS: their certificates must have the names in zoo.cfg.`,
     ),
     needsLogback: crosses('3.8.0'),
+    minJavaVersion: crosses('3.10.0') ? 17 : undefined,
   }
 }
 

@@ -39,10 +39,10 @@ describe('containers', () => {
     const lab = await openLab({ hosts: 3, s3: false, system: 'debian-13' })
     const desk = deskOf(lab)
     onTestFinished(() => desk.close())
-    const layout = { version: '3.8.6', start: 'compose', settings: ['autopurge.purgeInterval=1'] } as const
+    const layout = { version: '3.8.8', start: 'compose', settings: ['autopurge.purgeInterval=1'] } as const
     await loadRelease(
       await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], { ...layout, settings: [...layout.settings] }),
-      '3.9.5',
+      '3.9.7',
     )
 
     await typeExample(desk, dockerPage, 'init')
@@ -79,7 +79,7 @@ describe('containers', () => {
     expect(await run(`docker run --rm --entrypoint id ${image} -u`)).toBe('65532\n')
 
     await startKubernetes(host)
-    const zookeeper = ensureZookeeperImage('official', '3.9.5')
+    const zookeeper = ensureZookeeperImage('official', '3.9.7')
     const labels = { app: 'zk' }
     const container = {
       name: 'zk',

@@ -29,7 +29,7 @@ import { agentsOf, leadersOf, mastersOf, onNode, swapTakes } from '../helpers/la
 import { type ExampleOptions, listUntypedExamples, recordOutput, typeExample } from '../helpers/manual-examples.ts'
 
 const missing =
-  notInstalled(['tmux']) ?? labUnavailable({ s3: false }) ?? cronUnavailable() ?? archivesUnavailable('3.8.6', '3.9.5')
+  notInstalled(['tmux']) ?? labUnavailable({ s3: false }) ?? cronUnavailable() ?? archivesUnavailable('3.8.8', '3.9.7')
 const suiteOptions = unless(missing)
 const fingerprintPattern = /SHA256:[\w+/]{43}/
 
@@ -278,7 +278,7 @@ describe('a disaster', { ...suiteOptions, ...unless(missing ?? databasesMissing(
 describe('an ensemble', suiteOptions, () => {
   useLab({ hosts: 6 })
   const layout: LayoutOptions = {
-    version: '3.8.6',
+    version: '3.8.8',
     archive: 'link',
     start: 'unit',
     settings: ['admin.enableServer=false', 'autopurge.purgeInterval=1'],
@@ -326,7 +326,7 @@ describe('an ensemble', suiteOptions, () => {
   })
 
   test('a new version', async () => {
-    const { file, sha512 } = ensureArchive('3.9.5')
+    const { file, sha512 } = ensureArchive('3.9.7')
     copyFileSync(file, join(desk.home, basename(file)))
     writeFileSync(join(desk.home, `${basename(file)}.sha512`), `${sha512}  ${basename(file)}\n`)
     await electUsualLeader()

@@ -5,6 +5,9 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { isZooFlagOn, type ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/actions/member.ts'
 import { changeNote, type KeyNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
+import { listSettingsTooNewFor } from '../old-version-settings.ts'
+import type { MemberWithRole } from '../order.ts'
+import { applyChanges } from './compatibility.ts'
 
 const ttlKeys: readonly string[] = ['extendedTypesEnabled', 'emulate353TTLNodes']
 
@@ -40,4 +43,14 @@ export function listConsequences(
   return consequences.flatMap(([settingPattern, consequenceNote]) =>
     changes.some(({ key, to }) => settingPattern.test(`${key}=${to ?? ''}`)) ? consequenceNote : [],
   )
+}
+
+/** @throws DcosctlError REFUSED for a value that only a newer ZooKeeper takes */
+export function assertVersionReadsChanges({ node, version }: MemberWithRole, changes: readonly SettingChange[]): void {
+  if (version === undefined) return
+  const [problem] = listSettingsTooNewFor(version, {
+    settings: applyChanges({ settings: new Map(), changes }),
+    servers: [],
+  })
+  if (problem !== undefined) throw refusedError(`On ${node}, ZooKeeper ${problem}.`)
 }

@@ -24,7 +24,7 @@ import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { describeLeftOutTrials } from '../trial/gates.ts'
 import { applyChanges, reverseChange } from './compatibility.ts'
-import { listConsequences } from './consequences.ts'
+import { assertVersionReadsChanges, listConsequences } from './consequences.ts'
 import { planDataMove } from './data-folders.ts'
 import { listPlannedWarnings } from './planned-warnings.ts'
 import { parseWantedSettings, type WantedSettings, warnOfUnknownKeys } from './request.ts'
@@ -147,6 +147,7 @@ async function planChanges(
     ),
   )
   const changedMembers = membersWithRoles.filter(({ node }) => getNodeChanges(node).length > 0)
+  for (const member of changedMembers) assertVersionReadsChanges(member, getNodeChanges(member.node))
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.

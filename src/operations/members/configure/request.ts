@@ -10,6 +10,7 @@ import {
   knownKeys,
   yesOrNoKeys,
 } from '../../../formats/zookeeper/setting-keys.ts'
+import { maxPurgeIntervalMs, parsePurgeInterval } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { isDataFolderKey, settingKeySchema, settingValueSchema } from '../../../plan/actions/member.ts'
 import { nodePathSchema } from '../../../plan/values.ts'
 
@@ -32,6 +33,13 @@ const valueRules = [
   { keys: yesOrNoKeys, pattern: /^(yes|no)$/, wanted: 'yes or no' },
 ]
 
+function findPurgeIntervalProblem(text: string): string | undefined {
+  const interval = parsePurgeInterval(text)
+  if (!interval) return `takes a whole number of hours, or from 3.10 on one with a unit such as 30m, not "${text}"`
+  if (interval.ms > maxPurgeIntervalMs) return 'takes at most 596 hours, since ZooKeeper 3.10 miscounts longer times'
+  return undefined
+}
+
 function findProblem(settingKey: string, settingValue: string | null): string | undefined {
   // Two assignments may have been typed as one.
   if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${settingKey}=${settingValue}`))
@@ -46,6 +54,7 @@ function findProblem(settingKey: string, settingValue: string | null): string | 
     return 'takes an absolute path of letters, digits and ._-, without version-2 or a slash at its end'
   if (refusalReason || settingValue === null) return refusalReason
   if (!settingValueSchema.safeParse(settingValue).success) return 'takes only printable ASCII characters'
+  if (settingKey === 'autopurge.purgeInterval') return findPurgeIntervalProblem(settingValue)
   const brokenRule = valueRules.find(({ keys, pattern }) => keys.includes(settingKey) && !pattern.test(settingValue))
   return brokenRule && `takes ${brokenRule.wanted}, not "${settingValue}"`
 }

@@ -41,7 +41,7 @@ const meanings: Readonly<Record<string, string>> = {
   'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
   'end-newer-tasks':
     'Schedulers may end the tasks that are newer than the restored data. A restore needs it if a service with volumes loses more instances at once than it can spare.',
-  'known-bug': 'This release of ZooKeeper is known to lose data.',
+  'known-bug': 'This release of ZooKeeper is known to lose data, or lacks a security fix that the running one has.',
   'kraft-migration':
     'Kafka has begun to migrate to KRaft, and the restored metadata may contradict that of its controllers.',
   'later-task-loss': 'Tasks that start during the run may end too, in the frameworks that the plan names.',

@@ -1,7 +1,6 @@
 // What `check` finds in an ensemble.
 import { expect, test } from 'vitest'
 import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
-import { describeKnownDataLossBug } from '../../../../src/cluster/ensemble/releases.ts'
 import { othersCanFillCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
@@ -143,15 +142,19 @@ test('your own limits count for sizes', async () => {
 })
 
 test.each([
-  ['3.4.11', '3.4.14'],
-  ['3.5.10', '3.8.6'],
-  ['3.6.2', '3.8.6'],
-  ['3.7.2', '3.8.6'],
-  ['3.8.0', '3.8.6'],
-  ['3.9.2', '3.9.6'],
-])('%s is sent to %s, against which nothing is known', (bad, good) => {
-  expect(describeKnownDataLossBug(bad)).toContain(`go to ${good}`)
-  expect(describeKnownDataLossBug(good)).toBeUndefined()
+  ['30m', true],
+  ['1S', true],
+  ['500ms', true],
+  ['24d', true],
+  ['720', true],
+  ['0', false],
+  ['0m', false],
+  // 3.10 multiplies it into a negative number.
+  ['30d', false],
+])('with autopurge.purgeInterval=%s, purging is on: %s', async (interval, isOn) => {
+  const ensemble = await withSettings(`autopurge.purgeInterval=${interval}`)
+
+  expect(await findings(ensemble)).toEqual(isOn ? [] : [expect.stringContaining('never purged')])
 })
 
 test.each([undefined, 'zookeeper.service'])(

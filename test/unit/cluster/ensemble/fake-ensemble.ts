@@ -58,6 +58,8 @@ export interface FakeMember {
   /** What systemd shows of its unit. */
   unitProperties?: string
   version: string
+  /** What follows the version in `srvr`. */
+  build?: string
   zxid?: string
   /** Answers a script in place of the usual answers. */
   answer?(script: string): ScriptResult | undefined
@@ -170,7 +172,12 @@ function answer(
     : prints(files[path])
 }
 
-function srvr(name: string, { process, version, mode, znodes, zxid = '0x100000005' }: FakeMember): Duplex {
+const apacheBuild = '4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT'
+
+function srvr(
+  name: string,
+  { process, version, build = apacheBuild, mode, znodes, zxid = '0x100000005' }: FakeMember,
+): Duplex {
   if (!process) throw new PortClosedError(name, { what: 'nothing listens' })
   return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
     for await (const word of asked) {
@@ -182,7 +189,7 @@ function srvr(name: string, { process, version, mode, znodes, zxid = '0x10000000
         ['hidden', 'looking'].includes(mode)
           ? 'This ZooKeeper instance is not currently serving requests\n'
           : String(word) === 'srvr'
-            ? `Zookeeper version: ${version}-abc\nZxid: ${zxid}\nMode: ${mode}\nNode count: ${znodes}\n`
+            ? `Zookeeper version: ${version}-${build}\nZxid: ${zxid}\nMode: ${mode}\nNode count: ${znodes}\n`
             : `${word} is not executed because it is not in the whitelist.\n`,
       )
     }

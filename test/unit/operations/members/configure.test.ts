@@ -54,6 +54,8 @@ describe('the request', () => {
     ['dataDir=new', 'absolute path'],
     ['dataLogDir=/data/version-2', 'without version-2'],
     ['jute.maxbuffer=1', 'no effect'],
+    ['autopurge.purgeInterval=1w', 'whole number of hours'],
+    ['autopurge.purgeInterval=30d', 'at most 596 hours'],
     ['snapCount=many', 'a whole number'],
     ['admin.enableServer=no', 'true or false'],
     ['forceSync=false', 'yes or no'],
@@ -106,6 +108,14 @@ describe('the plan', () => {
 
   test.each(['snapcount', 'zookeeper.snapCount'])('warns of the unknown key %s', async key => {
     expect(reportTexts(await ensemble().plan(`${key}=5`)).join()).toContain('Did you mean snapCount?')
+  })
+
+  test('takes a purge interval with a unit only for 3.10', async () => {
+    const { plan, member } = ensemble()
+    await expect(plan('autopurge.purgeInterval=30m')).rejects.toThrow('3.9.5 does not start with')
+
+    for (const id of [1, 2, 3]) member(id).version = '3.10.0'
+    expect(reportTexts(await plan('autopurge.purgeInterval=30m multiRead.maxOps=2000'))).toEqual([])
   })
 
   test('knows the keys of the data folders', () => {

@@ -510,6 +510,29 @@ describe('an upgrade', () => {
     expect(JSON.stringify(plan)).not.toContain('mayBeDown')
   })
 
+  test.each([
+    ['openjdk version "17.0.9"', true, '1 of 1 members'],
+    ['openjdk version "11.0.21"', false, 'zk2: 3.10.0 needs Java 17, and java is Java 11; install a newer one'],
+    ['sh: java: not found', false, 'java does not tell its version'],
+  ])('to 3.10 with a command asks for Java 17, where it says %s', async (output, well, saw) => {
+    const { ask, member } = ensemble('3.9.7')
+    const { answer } = member(2)
+    member(2).answer = script => (script.includes('-Xmx32m -version') ? prints(output) : answer?.(script))
+
+    expect(await ask({ ask: 'members-can-upgrade', to: '3.10.0', members: [{ node: 'zk2' }] })).toMatchObject({
+      well,
+      saw: expect.stringContaining(saw),
+    })
+  })
+
+  test('names a known fault of its target, also in its report', async () => {
+    const report = async (to: string) =>
+      reportTexts(await planEnsembleUpgrade(ensemble().ctx, { to, installCommand: 'true' }, 'ann')).join()
+
+    expect(await report('3.9.5')).toMatch(/Apache's 3.9.5 lets any client .* at least 3.9.7/)
+    expect(await report('3.9.7')).not.toContain("Apache's")
+  })
+
   test('copies its backup to the other stores', async () => {
     const { ctx } = ensemble()
     Object.assign(ctx.file, { copies: { offsite: { directory: scratch() } } })
@@ -582,7 +605,7 @@ describe('an upgrade', () => {
     const { ctx, member } = ensemble()
     member(3).files['/etc/zoo.cfg'] += '\nssl.keyStore.location=/opt/zk-3.8.6/conf/keys\nother=/opt/zk-3.8.66'
 
-    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))
+    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive('3.9.7'), 'ann'))
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* in ssl.keyStore.location\. /),
@@ -593,7 +616,7 @@ describe('an upgrade', () => {
     const { ctx } = ensemble()
     Object.assign(getEnsembleMember(ctx, 'zk3'), { dataDir: '/opt/zk-3.8.6/data' })
 
-    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))
+    const reportNotes = reportTexts(await planEnsembleUpgrade(ctx, await fromArchive('3.9.7'), 'ann'))
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* cluster file names it/),
@@ -906,6 +929,17 @@ describe('a rollback', () => {
     host(2).files += '\n/data/version-2/snapshot.9.snappy'
     await expect(plan()).rejects.toThrow('3.5.10 can no longer read the data of zk2')
     expect(await ask(reads)).toMatchObject({ well: false })
+  })
+
+  test.each([
+    ['autopurge.purgeInterval=30m', 'takes only whole hours'],
+    ['server.2=zk2:2888:3888;2181;2281', 'opens neither client port'],
+  ])('from 3.10 is refused with %s', async (line, words) => {
+    const { plan, member, logIn } = await paused('3.9.7', '3.10.0')
+    member(2).files['/etc/zoo.cfg'] += `\n${line}`
+    await logIn()
+
+    await expect(plan()).rejects.toThrow(words)
   })
 
   test("is neither offered nor planned after the operator's command", async () => {

@@ -1,56 +1,19 @@
-// Which steps between versions are allowed, what each needs, and until when the old version reads the data.
+// What each step between versions needs, and until when the old version reads the data.
 import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
 import { readClassPath } from '../../../../src/operations/members/inspect-server.ts'
 import { findUnreadableData } from '../../../../src/operations/members/old-version-reads.ts'
-import {
-  checkVersionStep,
-  findVersionStepNeeds,
-  type ServerFacts,
-} from '../../../../src/operations/members/version-steps.ts'
+import { findVersionStepNeeds, type ServerFacts } from '../../../../src/operations/members/version-steps.ts'
 import { aclVector, buffer, int, logFile, snapshotFile, string } from '../../formats/zookeeper/write-files.ts'
 
-test.each([
-  ['3.4.6', '3.4.14'],
-  ['3.4.14', '3.5.10'],
-  ['3.5.10', '3.6.4'],
-  ['3.5.10', '3.8.6'],
-  ['3.7.2', '3.8.6'],
-  ['3.8.0', '3.9.5'],
-  ['3.9.5', '3.10.0'],
-  // The running release has the same bugs.
-  ['3.8.0', '3.8.4'],
-  ['3.7.2', '3.8.4'],
-])('%s to %s needs no acceptance', (from, to) => {
-  expect(checkVersionStep(from, to)).toEqual([])
-})
-
-test.each([
-  ['3.4.14', '3.9.5', 'upgrade to 3.5.10, then to 3.8.6 first'],
-  ['3.5.7', '3.8.6', 'upgrade to 3.6.4, then to 3.7.2 first'],
-  ['3.6.4', '3.8.6', 'upgrade to 3.7.2 first'],
-  ['3.4.5', '3.5.10', 'upgrade to 3.4.14 first'],
-  ['3.8.6', '3.10.0', 'upgrade to 3.9.6 first'],
-])('%s to %s is a skip that must be accepted', (from, to, advice) => {
-  expect(checkVersionStep(from, to)).toMatchObject([
-    { name: 'undocumented-path', extent: [`${from} to ${to}`], ways: [advice] },
-  ])
-})
-
-test.each([
-  ['3.8.6', '3.9.3', 'go to 3.9.6'],
-  ['3.8.6', '3.9.2', 'ZOOKEEPER-4846'],
-  ['3.4.14', '3.5.6', 'go to 3.5.10'],
-])('%s to %s brings a known bug, which must be accepted by name', (from, to, says) => {
-  expect(checkVersionStep(from, to)).toMatchObject([{ name: 'known-bug', description: expect.stringContaining(says) }])
-})
-
-test('a downgrade is refused, whatever is accepted', () => {
-  expect(() => checkVersionStep('3.9.5', '3.8.6')).toThrow('3.8.6 is older than 3.9.5')
-})
-
 function needs(version: string, to: string, facts: Partial<ServerFacts> = {}, settings: Record<string, string> = {}) {
-  const usual = { portsOfOtherPrograms: [22], hasSnapshot: true, mayUseDigestMd5: false, hasHeapLimit: true }
+  const usual = {
+    ownPorts: [2181],
+    portsOfOtherPrograms: [22],
+    hasSnapshot: true,
+    mayUseDigestMd5: false,
+    hasHeapLimit: true,
+  }
   return findVersionStepNeeds({ ...usual, version, getSetting: name => settings[name], ...facts }, to)
 }
 
@@ -93,6 +56,62 @@ test('the AdminServer is turned off if its port is taken, unless the operator ha
     problems: [],
   })
   expect(needs('3.8.6', '3.9.5', taken, { 'admin.serverPort': '8080' }).settingLines).toEqual([])
+})
+
+describe('to 3.10', () => {
+  const listens = { ownPorts: [2181, 8080] }
+
+  test('an AdminServer that is in use stays, also on a port of the operator', () => {
+    expect(needs('3.9.7', '3.10.0', listens).settingLines).toEqual(['admin.enableServer=true'])
+    expect(needs('3.9.7', '3.10.0', { ownPorts: [9090] }, { 'admin.serverPort': '9090' })).toMatchObject({
+      settingLines: ['admin.enableServer=true'],
+      notes: expect.arrayContaining([expect.stringContaining('AdminServer on port 9090')]),
+    })
+  })
+
+  test.each([
+    ['does not listen', {}, {}],
+    ['has lost its port to another program', { portsOfOtherPrograms: [8080] }, {}],
+    ['is on already', listens, { 'admin.enableServer': 'TRUE' }],
+    ['is off, while the server has that port for something else', listens, { 'admin.enableServer': 'false' }],
+  ])('an AdminServer that %s needs nothing', (_, facts, settings) => {
+    expect(needs('3.9.7', '3.10.0', facts, settings)).toMatchObject({ settingLines: [], problems: [] })
+  })
+
+  test('a value that only 3.9 takes for "on" is left to the operator', () => {
+    expect(needs('3.9.7', '3.10.0', listens, { 'admin.enableServer': 'yes' })).toMatchObject({
+      settingLines: [],
+      problems: [expect.stringContaining('set admin.enableServer to true or false')],
+    })
+  })
+
+  test('Prometheus keeps the port that was its default', () => {
+    const provider = {
+      'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+    }
+
+    expect(needs('3.9.7', '3.10.0', {}, provider).settingLines).toEqual(['metricsProvider.httpPort=7000'])
+    expect(needs('3.9.7', '3.10.0', {}, { ...provider, 'metricsProvider.httpPort': '9141' }).settingLines).toEqual([])
+  })
+
+  test('a purge interval that it would miscount must be lowered', () => {
+    expect(needs('3.9.7', '3.10.0', {}, { 'autopurge.purgeInterval': '596' }).problems).toEqual([])
+    expect(needs('3.9.7', '3.10.0', {}, { 'autopurge.purgeInterval': '597' }).problems).toHaveLength(1)
+  })
+
+  test('only the step into 3.10 needs another Java', () => {
+    expect(needs('3.9.7', '3.10.0').minJavaVersion).toBe(17)
+    expect(needs('3.8.8', '3.9.7').minJavaVersion).toBeUndefined()
+    expect(needs('3.10.0', '3.10.1').minJavaVersion).toBeUndefined()
+  })
+})
+
+test('members in FIPS mode are told that their host names will be checked', () => {
+  const notes = (settings: Record<string, string>) => needs('3.9.5', '3.9.7', {}, settings).notes.join()
+
+  expect(notes({ sslQuorum: 'true' })).toContain('in FIPS mode too')
+  expect(notes({ sslQuorum: 'true', 'fips-mode': 'false' })).not.toContain('in FIPS mode too')
+  expect(notes({})).not.toContain('in FIPS mode too')
 })
 
 test('fips-mode is turned off for DIGEST-MD5, and for the check of host names', () => {
