@@ -20,7 +20,7 @@ and disk. Nothing is simulated.`,
 ZooKeeper is real; systemd and /proc are simulated.`,
 }
 
-const [olderRelease, release] = ['3.8.6', '3.9.5'] as const
+const [olderRelease, release] = ['3.9.7', '3.10.0'] as const
 const collection = '/solr/collections/books'
 
 export async function tellEnsembleStory(lab: Lab): Promise<void> {

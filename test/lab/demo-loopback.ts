@@ -15,7 +15,7 @@ import { log } from './demo-terminal.ts'
 import { repository } from './paths.ts'
 import { downloadRelease } from './zookeeper-releases.ts'
 
-const release = '3.9.5'
+const release = '3.9.7'
 const books = '/collections/books'
 const folder = mkdtempSync(join(tmpdir(), 'dcosctl-demo-'))
 let ensemble: Ensemble | undefined

@@ -1,6 +1,7 @@
 // The change of members that CI tells: a bare machine takes the place of the leader, while a client counts.
 import { expect, onTestFinished, test } from 'vitest'
 import { labUnavailable } from '../../lab/lab.ts'
+import { newestRelease } from '../../lab/zookeeper-releases.ts'
 import { unless } from '../../utils/needs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import { openMembershipScene, superUserSetting } from '../helpers/membership.ts'
@@ -13,6 +14,7 @@ test(
       4,
       'zk1 zk2 zk3',
       {
+        version: newestRelease,
         dynamic: true,
         settings: [superUserSetting, 'forceSync=no'],
       },

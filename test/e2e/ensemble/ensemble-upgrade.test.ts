@@ -20,15 +20,15 @@ import {
 import { onNode } from '../helpers/lab-cluster.ts'
 
 test(
-  'from 3.8.6 to 3.9.5, no write is lost, no session expires, one member is down at most, and the leader changes once',
-  unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.8.6', '3.9.5')),
+  'from 3.9.7 to 3.10.0, no write is lost, no session expires, one member is down at most, and the leader changes once',
+  unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.9.7', '3.10.0')),
   async () => {
     const site = await openSite(3, { steadySeconds })
     onTestFinished(() => site.close())
     const ensemble = await startEnsemble(
       site.lab,
       ['zk1', 'zk2', 'zk3'],
-      { version: '3.8.6', archive: 'link' },
+      { version: '3.9.7', archive: 'link' },
       {
         zk2: { archive: 'folder', owner: 'user', dataDir: '/opt/zookeeper/data', ownJar: true },
       },
@@ -60,13 +60,13 @@ test(
     printf '%s\\n' '[Unit]' BindsTo=zookeeper.service After=zookeeper.service '[Service]' 'ExecStart=/bin/sleep infinity' '[Install]' WantedBy=zookeeper.service >exporter.service &&
     systemctl enable --now exporter`)
 
-    const screen = await succeedsAfterTrials(operator, ...upgradeTo('3.9.5'))
+    const screen = await succeedsAfterTrials(operator, ...upgradeTo('3.10.0'))
 
     expectShortRun(screen, { summary: 2, run: 15 })
     expect(listBegunNodes(screen).toSorted()).toEqual(['zk1', 'zk2', 'zk3'])
     expect(await dependents()).toBe(before)
     expect(await onZk2('systemctl is-active exporter')).toContain('active')
-    await expectRounds(ensemble, counter, '3.9.5')
-    expect(await onNode(site.lab, 'zk1', 'ls /opt/apache-zookeeper-3.8.6-bin/lib')).toContain('zookeeper-3.8.6.jar')
+    await expectRounds(ensemble, counter, '3.10.0')
+    expect(await onNode(site.lab, 'zk1', 'ls /opt/apache-zookeeper-3.9.7-bin/lib')).toContain('zookeeper-3.9.7.jar')
   },
 )

@@ -15,7 +15,7 @@ import type { Operator } from '../helpers/operator.ts'
 
 const restartIt = restart('zk1', '--accept', 'outage')
 
-describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.8.6')), () => {
+describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavailable('3.10.0')), () => {
   let site: Site
   let ensemble: Ensemble
   let operator: Operator
@@ -23,7 +23,11 @@ describe('a trial start', unless(labUnavailable({ s3: false }) ?? archivesUnavai
 
   beforeAll(async () => {
     site = await openSite(1)
-    ensemble = await startEnsemble(site.lab, ['zk1'], { version: '3.8.6', archive: 'link', settings: ['forceSync=no'] })
+    ensemble = await startEnsemble(site.lab, ['zk1'], {
+      version: '3.10.0',
+      archive: 'link',
+      settings: ['forceSync=no'],
+    })
     operator = await site.operatorFor('zk1')
     await writeTo(ensemble, create('/kept', 'precious'))
   })

@@ -18,6 +18,7 @@ export const topics = {
   'ensemble-upgrades': [
     ...['e2e/ensemble/ensemble-upgrade', 'e2e/ensemble/ensemble-configure', 'e2e/ensemble/ensemble-after-restart'],
     ...['e2e/ensemble/ensemble-next-start', 'e2e/ensemble/trial-', 'unit/operations/members/'],
+    'e2e/ensemble/current-releases',
   ],
   ensembles: [
     ...['e2e/ensemble/ensemble-smoke', 'e2e/ensemble/ensemble-versions', 'e2e/ensemble/ensemble-trouble'],
