@@ -5,11 +5,12 @@ import { BaseCommand, stringArgumentWithoutStdin } from '../src/cli/base-command
 import { planFlags, progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
-  static override needs = 'dcos' as const
+  static override needs = 'shell' as const
   static override summary = "Show what fills the nodes' disks, and delete unused files."
   static override description =
     `Without names it looks at all nodes, the fullest disks first. Scheduled backups record the free space, which tells how soon a disk is full.
 --prune deletes containers, images and sandboxes of finished tasks, packages of earlier versions of DC/OS, old journal files, and old snapshots and logs of ZooKeeper. It never deletes anything that is in use. The limits are under \`disk\` in the cluster file.
+In an ensemble, it deletes only old snapshots and logs, also without a quorum. Each member keeps its newest 3 snapshots that decode, and the logs that they need.
 
 ${runExitCodesHelp}`
   static override examples = [
@@ -27,7 +28,7 @@ ${runExitCodesHelp}`
   }
   static override flags = {
     ...progressAndConfirmFlags,
-    masters: Flags.boolean({ description: 'only the masters' }),
+    masters: Flags.boolean({ description: 'only the masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'only the agents' }),
     prune: Flags.boolean({ description: 'delete unused files, packages, containers and images' }),
     mount: Flags.string({

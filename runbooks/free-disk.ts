@@ -53,3 +53,24 @@ export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookee
     stages: nonEmptyStages(stage('delete', 'Delete unused files', deleteSteps)),
   }
 }
+
+interface FreeMemberDisksOptions extends Omit<FreeDiskOptions, 'mayLackZookeeper'> {
+  readonly hasFullDisk: boolean
+}
+
+const noLockNote =
+  'A disk is full, so this run takes no lock: it could not write one. Like the purge of ZooKeeper itself, it may run beside another run.'
+
+/**
+ * Both locks need room: one in ZooKeeper's log, and one on the members' disks. A run that has paused because of the full
+ * disk would also keep its cure out. The step is safe without a lock, since it verifies what stays before it deletes.
+ */
+export function buildFreeMemberDisksPlan({ hasFullDisk, notes, ...options }: FreeMemberDisksOptions): DcosPlan {
+  return {
+    ...buildFreeDiskPlan({ ...options, notes: hasFullDisk ? [...notes, noLockNote] : notes }),
+    runbook: 'free-member-disks',
+    lock: hasFullDisk ? 'none' : 'changing-without-zookeeper',
+    onFailure: 'end',
+    title: `Free disk space on the members of ${options.cluster.name}`,
+  }
+}

@@ -186,6 +186,14 @@ const runbooks = {
     },
   },
   'free-disk': { failure: 'pauses' },
+  'free-member-disks': {
+    failure: {
+      message: 'Freeing disk space failed',
+      state: 'Some old files may have been deleted already. The newest snapshots and their logs are unchanged.',
+      again: shell`dcosctl disk --prune`,
+    },
+    endsOutage: true,
+  },
 
   'apply-apps': { failure: 'pauses' },
   'roll-back-app': { failure: 'pauses' },

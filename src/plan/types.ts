@@ -196,7 +196,7 @@ export const requiredLockKindSchema = z.enum([
   'reading-without-zookeeper',
   /**
    * No lock, for plans that change only the store. Each step checks again that it is still allowed. Also for a backup
-   * by an account that may take no lock.
+   * by an account that may take no lock, and for deleting old snapshots from a full disk.
    */
   'none',
 ])

@@ -19,7 +19,8 @@ import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
  */
 export function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
   for (const { action } of listTopLevelSteps(plan)) {
-    if (action.do === 'free-disk') ctx.addAgents(action.nodes.map(({ node, address }) => ({ name: node, address })))
+    if (action.do === 'free-disk' && !ctx.file.members)
+      ctx.addAgents(action.nodes.map(({ node, address }) => ({ name: node, address })))
     if (action.do === 'install-node') {
       const { node: installedNodeName, address, role } = action
       if (role !== 'master') ctx.addAgents([{ name: installedNodeName, address }])

@@ -16,6 +16,8 @@ export interface FullDisk {
   /** Set if it has free space, but no file can be created. */
   readonly lacksInodes?: true
   readonly hasZookeeper: boolean
+  /** What old snapshots and logs take on it, if anything. */
+  readonly oldFileBytes?: number
   /** The largest files on ZooKeeper's disk that no service needs. */
   readonly foreignFiles: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
 }
@@ -67,6 +69,7 @@ export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: str
       mount,
       ...(getValue(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
       hasZookeeper: getValue(`zookeeper ${mount}`) !== undefined,
+      ...parseOldFiles(getValue(`old ${mount}`)),
       foreignFiles: outputEntries.flatMap(([entryKey, text]) => {
         const [, bytes, owner, path] = (entryKey === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
@@ -85,6 +88,11 @@ export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: str
 }
 
 const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
+
+function parseOldFiles(kibText: string | undefined): Pick<FullDisk, 'oldFileBytes'> {
+  const kib = parsePositive(kibText)
+  return kib === undefined ? {} : { oldFileBytes: kib * 1024 }
+}
 
 function parseUnitEvidence(
   service: DiagnosedServiceName,

@@ -25,7 +25,11 @@ import type { RunningStepsAndOutdatedAgents } from '../status/steps-and-outdated
 import type { VolumeProblems } from '../volumes.ts'
 
 /** Evidence from one node. `skewSeconds` is the least and the most by which its clock is ahead of ours. */
-export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly skewSeconds?: readonly [number, number] }
+export type NodeEvidenceWithClockOffset = NodeDiagnostics & {
+  readonly skewSeconds?: readonly [number, number]
+  /** Set for a member of an ensemble. */
+  readonly member?: { readonly lacksAutopurge: boolean; readonly isInContainer: boolean }
+}
 
 /** The run that holds the lock. */
 export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {

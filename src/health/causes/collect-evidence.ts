@@ -7,10 +7,12 @@ import { fetchLastTaskFailures, type TaskFailure } from '../../clients/marathon/
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { hasAutopurge } from '../../cluster/ensemble/setting-risks.ts'
 import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import { toQuote } from '../../cluster/host/unit-journal.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
@@ -40,10 +42,20 @@ export async function collectNodeEvidence(
     maxOutputBytes: 4 * 1024 * 1024,
   })
   const localEndSeconds = Date.now() / 1000
-  const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
+  const redact = /^journal /m.test(output) ? await getRedactor(ctx) : () => ''
+  const diagnostics = { ...parseNodeDiagnostics(output, redact), ...describeMember(ctx, node) }
   return diagnostics.now === undefined
     ? diagnostics
     : { ...diagnostics, skewSeconds: [diagnostics.now - localEndSeconds, diagnostics.now + 1 - queriedAtUnixSeconds] }
+}
+
+function describeMember(ctx: ClusterContext, node: NodeName): Pick<NodeEvidenceWithClockOffset, 'member'> {
+  const member = findEnsembleMember(ctx, node)
+  if (!member) return {}
+
+  const setup = ctx.setupAtLogin?.get(node)
+  const lacksAutopurge = setup !== undefined && !setup.whySettingsAreUnknown && !hasAutopurge(setup.settings)
+  return { member: { lacksAutopurge, isInContainer: member.container !== undefined } }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */

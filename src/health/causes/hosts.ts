@@ -6,7 +6,7 @@ import { formatBytes, formatFullList, formatShortList, formatUtcMinute } from '.
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import { logShowsUnsyncedClock } from '../../cluster/host/log-patterns.ts'
-import type { FullDisk, NodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
+import type { FullDisk } from '../../cluster/host/node-diagnostics.ts'
 import type { Symptom } from '../status/cluster-status.ts'
 import {
   type CauseFoundByRule,
@@ -14,18 +14,20 @@ import {
   findUnhealthyUnits,
   type HostEvidence,
   hasZookeeperQuorum,
-  isDcosUnit,
   listInspectedNodes,
   suggestRestart,
 } from './cause.ts'
 
+type FullZookeeperDisk = FullDisk & Pick<InspectedNode, 'node' | 'rootFreeBytes' | 'member'>
+type InspectedNode = ReturnType<typeof listInspectedNodes>[number]
+
 const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-disk-full',
   find(evidence) {
-    const fullZookeeperDisks = listInspectedNodes(evidence).flatMap(({ node, rootFreeBytes, fullDisks, units }) =>
-      fullDisks
+    const fullZookeeperDisks = listInspectedNodes(evidence).flatMap(inspectedNode =>
+      inspectedNode.fullDisks
         .filter(({ hasZookeeper, lacksInodes }) => hasZookeeper && !lacksInodes)
-        .map(disk => ({ node, rootFreeBytes, units, ...disk })),
+        .map((disk): FullZookeeperDisk => ({ ...inspectedNode, ...disk })),
     )
     if (fullZookeeperDisks.length === 0) return []
     const fullDiskNodes = [...new Set(fullZookeeperDisks.map(({ node }) => node))]
@@ -33,23 +35,52 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
       const files = foreignFiles.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
+
+    const prunableDisks = fullZookeeperDisks.filter(({ member, oldFileBytes }) => member && oldFileBytes)
+    const otherDisks = fullZookeeperDisks.filter(disk => !prunableDisks.includes(disk))
     return [
       {
         nodes: fullDiskNodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${nonZookeeperFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
-        next: fullZookeeperDisks.map(suggestFreeingSpace),
+        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${nonZookeeperFileNotes.join('')} With room it starts by itself. ${describeOldFiles(prunableDisks)}`,
+        next: [...suggestPruningMembers(prunableDisks), ...otherDisks.map(suggestFreeingSpace)],
         explains: fullDiskNodes.map((node): Symptom => `zookeeper:${node}`),
       },
     ]
   },
 }
 
-function suggestFreeingSpace(
-  disk: FullDisk & Pick<NodeDiagnostics, 'rootFreeBytes' | 'units'> & { readonly node: string },
-): Suggestion {
-  const { node, rootFreeBytes, mount, foreignFiles, units: nodeUnits } = disk
+function describeOldFiles(prunableDisks: readonly FullZookeeperDisk[]): string {
+  if (prunableDisks.length === 0) return 'Delete nothing in version-2 by hand: that is its data.'
+
+  const sizes = [...Map.groupBy(prunableDisks, ({ node }) => node)].map(([node, disks]) => {
+    const bytes = disks.reduce((sum, { oldFileBytes = 0 }) => sum + oldFileBytes, 0)
+    return `${formatBytes(bytes)} on ${node}`
+  })
+  return `Old snapshots and logs take ${formatFullList(sizes)}.`
+}
+
+function suggestPruningMembers(prunableDisks: readonly FullZookeeperDisk[]): readonly Suggestion[] {
+  if (prunableDisks.length === 0) return []
+
+  const nodes = [...new Set(prunableDisks.map(({ node }) => node))]
+  const prune = suggest`delete them; it shows first what it would delete:  dcosctl disk ${nodes} --prune`
+  if (!prunableDisks.some(({ member }) => member?.lacksAutopurge)) return [prune]
+  if (prunableDisks.some(({ member }) => member?.isInContainer))
+    return [
+      prune,
+      "once all serve, set autopurge.purgeInterval=1 in the containers' settings, so that it does not recur",
+    ]
+
+  return [
+    prune,
+    suggest`once all serve, let ZooKeeper delete them from now on:  dcosctl node configure --members --set autopurge.purgeInterval=1 --reason '…'`,
+  ]
+}
+
+function suggestFreeingSpace(disk: FullZookeeperDisk): Suggestion {
+  const { node, rootFreeBytes, mount, foreignFiles, member } = disk
   const nonZookeeperFileBytes = foreignFiles.reduce((sum, nonZookeeperFile) => sum + nonZookeeperFile.bytes, 0)
-  if (foreignFiles.length === 0) return suggestDiskPrune(node, mount, nodeUnits)
+  if (foreignFiles.length === 0) return suggestDiskPrune(node, mount, member)
   const buildMoveCommand = (destination: string) =>
     buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreignFiles.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
@@ -58,8 +89,8 @@ function suggestFreeingSpace(
     : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(nonZookeeperFileBytes)} free:  ${buildMoveCommand('FOLDER')}`
 }
 
-const suggestDiskPrune = (node: string, mountPoint: string, systemdUnits: NodeDiagnostics['units']): Suggestion =>
-  systemdUnits.every(isDcosUnit)
+const suggestDiskPrune = (node: string, mountPoint: string, member: InspectedNode['member']): Suggestion =>
+  member === undefined
     ? suggest`free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${mountPoint}`
     : suggest`see what fills it:  ${buildSudoExecCommand([node], shell`du -xh -d 2 -t 100M ${mountPoint}`)}`
 
@@ -69,13 +100,13 @@ const suggestCountingFiles = (node: string, mountPoint: string): Suggestion =>
 const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
   find: (evidence, openSymptoms) =>
-    listInspectedNodes(evidence).flatMap(({ node, fullDisks, units: allUnits }) =>
+    listInspectedNodes(evidence).flatMap(({ node, fullDisks, member }) =>
       fullDisks
         .filter(({ hasZookeeper, lacksInodes }) => !hasZookeeper || lacksInodes)
         .map(({ mount, lacksInodes }) => ({
           nodes: [node],
           says: `${mount} on ${node} ${lacksInodes ? 'has no inodes left: it holds too many files' : 'is full'}.`,
-          next: [lacksInodes ? suggestCountingFiles(node, mount) : suggestDiskPrune(node, mount, allUnits)],
+          next: [lacksInodes ? suggestCountingFiles(node, mount) : suggestDiskPrune(node, mount, member)],
           explains: findUnhealthyUnits(evidence, openSymptoms).flatMap(unhealthyUnit =>
             unhealthyUnit.node === node && unhealthyUnit.log?.includes('No space left') ? [unhealthyUnit.symptom] : [],
           ),

@@ -79,6 +79,8 @@ const serverCheck = perMemberCheck(async ({ fetchSrvr }) =>
 const catchUpTimeoutSeconds = 3
 /** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
+/** With fewer, something else may fill the disk, as right after a prune. `dcosctl disk` tells which. */
+const manySnapshots = 10
 const findLargeZnodesSuggestion = suggest`see what is large:  dcosctl inspect zookeeper latest --stats`
 /** `node add` refuses containers. */
 const suggestAdding = ({ file }: ClusterContext, words: string, count: number): Suggestion =>
@@ -221,8 +223,11 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: allHostFacts =>
       `at least ${formatBytes(1024 * Math.min(...allHostFacts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
     wanted: 'more room for snapshots and logs',
-    remedy:
-      'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
+    remedy: suggest`see what fills them, such as .dcosctl-restore-* in the data folders:  dcosctl disk`,
+    findRemedy: allHostFacts =>
+      allHostFacts.some(({ snapshotCount }) => snapshotCount > manySnapshots)
+        ? suggest`delete old snapshots and logs; it shows first what it would delete:  dcosctl disk --prune`
+        : undefined,
     findProblem({ disks, snapshotBytes }, minFreePercent) {
       if (disks.length < 2) return notMeasuredWarning('how full its disks are')
       const findDiskWithFreeBelow = (freeThresholdPercent: number) =>

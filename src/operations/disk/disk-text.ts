@@ -6,6 +6,8 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
+import { keptMemberSnapshotCount } from './member-files.ts'
+import { describeRefusal } from './refusals.ts'
 import type { DiskReport, ReportedDisk } from './report-disks.ts'
 
 const maxShown = 20
@@ -17,7 +19,11 @@ const usedShare = ({ bytes: totalBytes, free }: ReportedDisk): number =>
   totalBytes === 0 ? 0 : Math.round((1 - free / totalBytes) * 100) / 100
 
 /** Formats the report with the fullest disks first, and each disk's biggest consumers. */
-export function formatDiskReport({ disks: allDisks, deletable, hasHistory }: DiskReport, useColours: boolean): string {
+export function formatDiskReport(
+  { disks: allDisks, deletable, refused = [], hasHistory }: DiskReport,
+  useColours: boolean,
+  isEnsemble = false,
+): string {
   const sortedDisks = allDisks.toSorted((a, b) => usedShare(b) - usedShare(a))
   const tableRows = sortedDisks.slice(0, maxShown).map(disk => {
     const usedPercentText = `${Math.round(usedShare(disk) * 100)}%`
@@ -41,9 +47,10 @@ export function formatDiskReport({ disks: allDisks, deletable, hasHistory }: Dis
           "dcosctl can't tell yet how soon a disk is full: it needs free space that was recorded on this host more than an hour ago.",
           suggest`Record the free space now, and again from time to time:  dcosctl check --record`,
         ]),
+    ...refused.map(describeRefusal),
     deletable.length > 0
       ? suggest`Up to ${formatBytes(deletableBytes)} on ${formatCount(prunableNodes.length, 'node')} can be deleted:  dcosctl disk ${prunableNodes.length === 1 ? prunableNodes : []} --prune --plan`
-      : 'Nothing can be deleted. The limits are under `disk` in the cluster file.',
+      : describeNothingToDelete(isEnsemble),
   ]
   const headerRow = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
   return [
@@ -52,6 +59,11 @@ export function formatDiskReport({ disks: allDisks, deletable, hasHistory }: Dis
     ...footerNotes.flatMap(footerNote => wrapText(String(footerNote), defaultWrapColumns)),
   ].join('\n')
 }
+
+export const describeNothingToDelete = (isEnsemble: boolean): string =>
+  isEnsemble
+    ? `Nothing can be deleted. Each member keeps its newest ${keptMemberSnapshotCount} snapshots and their logs.`
+    : 'Nothing can be deleted. The limits are under `disk` in the cluster file.'
 
 function formatTimeUntilFull(secondsUntilFull: ReportedDisk['fullIn']): string {
   if (secondsUntilFull === undefined) return '?'

@@ -7,6 +7,8 @@ import { formatBytes, formatCount, formatShortList } from '../../base/text/forma
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
+import { openMemberData } from './member-disks.ts'
+import { deleteOldMemberFiles, keepExistingMemberFiles } from './member-files.ts'
 import { getDeletableVariables } from './node-disks.ts'
 
 type NodeItems = ActionOf<'free-disk'>['nodes'][number]
@@ -17,7 +19,7 @@ const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
 
 export const freeDiskHandler: ActionHandler<'free-disk'> = {
   async probe(action, ctx) {
-    const leftByNode = await mapParallel(action.nodes, maxParallelNodes, on => runDeleteScript(ctx, action, on, 'look'))
+    const leftByNode = await mapParallel(action.nodes, maxParallelNodes, on => lookOrDelete(ctx, action, on, 'look'))
     return leftByNode.every(remainingItemNames => remainingItemNames.length === 0) ? 'in-place' : 'absent'
   },
 
@@ -27,7 +29,7 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
     const nodeResults = await mapParallel(action.nodes, maxParallelNodes, async nodeItems => {
       signal.throwIfAborted()
       try {
-        const keptNames = new Set(await runDeleteScript(ctx, action, nodeItems, 'delete'))
+        const keptNames = new Set(await lookOrDelete(ctx, action, nodeItems, 'delete'))
         const keptItems = nodeItems.items.filter(({ name }) => keptNames.has(name))
         const freedBytes = nodeItems.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
         return {
@@ -63,6 +65,19 @@ function formatFreed(nodeResults: readonly Freed[]): string {
 }
 
 /** Returns the names of the items that still exist. After `delete`, these are the ones that had to be kept. */
+async function lookOrDelete(
+  ctx: ClusterContext,
+  action: ActionOf<'free-disk'>,
+  nodeItems: NodeItems,
+  mode: 'look' | 'delete',
+): Promise<readonly string[]> {
+  if (!ctx.file.members) return runDeleteScript(ctx, action, nodeItems, mode)
+
+  const member = await openMemberData(ctx, nodeItems.node)
+  if (mode === 'delete') await deleteOldMemberFiles(member, nodeItems.items)
+  return (await keepExistingMemberFiles(member, nodeItems.items)).map(({ name }) => name)
+}
+
 async function runDeleteScript(
   ctx: ClusterContext,
   { kind, limits }: ActionOf<'free-disk'>,

@@ -10,9 +10,12 @@ import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { DiskPruneLimits } from '../../plan/actions/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
+import { measureMemberDisks } from './member-disks.ts'
+import { keptMemberSnapshotCount } from './member-files.ts'
 import {
   getMeasureVariables,
   measureDisksScript,
+  measureScriptTimeoutMs,
   type NodeDisksAndDeletableItems,
   parseNodeDisks,
 } from './node-disks.ts'
@@ -20,10 +23,9 @@ import {
 /** A node's disks, or in `error` the reason why they couldn't be measured. */
 type MeasuredNode = { readonly node: NodeName } & (NodeDisksAndDeletableItems | { readonly error: string })
 
-/** The timeout for measuring one node's disks. A large disk takes minutes. */
-const timeoutMs = 15 * 60_000
-
 export function getDiskPruneLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {
+  if (file.members) return { packages: 0, containers: 0, journal: 0, snapshots: keptMemberSnapshotCount }
+
   const { packagesAfter: packageAge, containersAfter, journalAfter, zookeeperSnapshots: keptSnapshotCount } = file.disk
   return {
     packages: durationToSeconds(packageAge),
@@ -43,25 +45,30 @@ export interface DiskMeasurements {
 export async function measureDisks(ctx: ClusterContext, nodeSelection: NodeSelection): Promise<DiskMeasurements> {
   if (nodeSelection.names.length > 0 || nodeSelection.masters || nodeSelection.agents)
     return { nodes: await measureNodes(ctx, await resolveNodeSelection(ctx, nodeSelection)) }
+  if (ctx.file.members) return { nodes: await measureNodes(ctx, listMasterNames(ctx)) }
+
   const nodesOrError = await resolveNodeSelection(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
   if (typeof nodesOrError !== 'string') return { nodes: await measureNodes(ctx, nodesOrError) }
   return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: nodesOrError }
 }
 
 async function measureNodes(ctx: ClusterContext, nodeNames: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
-  const scriptVariables = getMeasureVariables(getDiskPruneLimits(ctx))
-  const scriptOptions = { purpose: 'measuring its disks', variables: scriptVariables, timeoutMs }
+  const measure = ctx.file.members ? measureMemberDisks : measureDcosNode
   const progressLine = createProgressLine(process.stderr)
   let doneCount = 0
   const advance = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodeNames.length, 'node')}`)
   advance()
   const measurements = await mapParallel(nodeNames, maxParallelNodes, async (node): Promise<MeasuredNode> => {
-    const disksOrError = await runAsRootOnNode(ctx, node, measureDisksScript, scriptOptions)
-      .then(parseNodeDisks)
-      .catch((error: unknown) => ({ error: errorMessage(error) }))
+    const disksOrError = await measure(ctx, node).catch((error: unknown) => ({ error: errorMessage(error) }))
     advance()
     return { node, ...disksOrError }
   })
   progressLine.close()
   return measurements
+}
+
+async function measureDcosNode(ctx: ClusterContext, node: NodeName): Promise<NodeDisksAndDeletableItems> {
+  const variables = getMeasureVariables(getDiskPruneLimits(ctx))
+  const options = { purpose: 'measuring its disks', variables, timeoutMs: measureScriptTimeoutMs }
+  return parseNodeDisks(await runAsRootOnNode(ctx, node, measureDisksScript, options))
 }

@@ -34,7 +34,10 @@ export const getDeletableVariables = ({
 export const maxDeletableItemsPerKind = 1000
 
 /** The total time for measuring, even on a disk with millions of files. Anything not measured by then has no size. */
-const measureTimeoutSeconds = 480
+export const measureTimeoutSeconds = 480
+
+/** The timeout for measuring one node's disks. A large disk takes minutes. */
+export const measureScriptTimeoutMs = 15 * 60_000
 
 export const measureDisksScript = readScript(import.meta, 'scripts/measure.sh')
 
@@ -58,6 +61,10 @@ interface MeasuredDisk {
 export interface NodeDisksAndDeletableItems {
   readonly disks: readonly MeasuredDisk[]
   readonly itemsByKind: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
+  /** Of a member: why none of its files may be deleted. */
+  readonly refusal?: string
+  /** Of a member: true if one of its disks has no room left. */
+  readonly hasFullDisk?: boolean
 }
 
 /** A limit on the disks parsed per node, higher than the script can report. */

@@ -1,6 +1,6 @@
 // Plans `disk --prune`: lists what may be deleted on each node, without changing anything.
 
-import { buildFreeDiskPlan } from '../../../runbooks/free-disk.ts'
+import { buildFreeDiskPlan, buildFreeMemberDisksPlan } from '../../../runbooks/free-disk.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
@@ -8,20 +8,30 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addReportNote, type Note, uncomparedLossNote } from '../../plan/notes.ts'
+import type { NodeName } from '../../plan/types.ts'
 import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
+import { maxDeletableMemberFiles } from './member-files.ts'
 import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
+import { describeRefusal, listRefusals } from './refusals.ts'
 
 /** The most items to delete in one plan, because the whole plan is held in memory and written to the journal. */
 const maxPlannedItems = 20_000
 
+const onlyListedNote = uncomparedLossNote(
+  'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
+)
+const runAgainNote = 'There is more than one run can delete. Run it again for the rest.'
+
 /**
  * Returns the plan, or undefined if there is nothing to delete.
+ * @param lossNotes what to say if ZooKeeper's old files are deleted
  * @throws DcosctlError REFUSED if the agents can't be listed
  */
 export function planFreeDisk(
   ctx: ClusterContext,
   { nodes: measurements, noAgents: agentListError }: DiskMeasurements,
   mountFilter?: string,
+  lossNotes: readonly Note[] = [],
 ): DcosPlan | undefined {
   if (agentListError !== undefined)
     throw refusedError(
@@ -37,8 +47,9 @@ export function planFreeDisk(
   )
   const kindAndItemsPairs = plannedNodes.flatMap(({ itemsByKind }) => [...itemsByKind])
   if (kindAndItemsPairs.length === 0) return undefined
+  if (ctx.file.members) return addLeftOutNodes(planForMembers(ctx, plannedNodes, lossNotes), measurements)
+
   const willDeleteKind = (wantedKind: string) => kindAndItemsPairs.some(([itemKind]) => itemKind === wantedKind)
-  const failedNodeNames = measurements.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
   const { disk: diskConfig } = ctx.file
   const plan = buildFreeDiskPlan({
     cluster: ctx.file.cluster,
@@ -46,7 +57,8 @@ export function planFreeDisk(
     nodes: plannedNodes,
     mayLackZookeeper: mountFilter !== undefined && willDeleteKind('zookeeper'),
     notes: omitFalse<Note>(
-      uncomparedLossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
+      onlyListedNote,
+      ...(willDeleteKind('zookeeper') ? lossNotes : []),
       willDeleteKind('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
       willDeleteKind('sandboxes') &&
@@ -57,12 +69,41 @@ export function planFreeDisk(
       willDeleteKind('zookeeper') &&
         `The newest ${diskConfig.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
       (!includesAllItems || kindAndItemsPairs.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
-        'There is more than one run can delete. Run it again for the rest.',
+        runAgainNote,
     ),
   })
-  return failedNodeNames.length === 0
-    ? plan
-    : addReportNote(plan, `Not included, because they can't be reached: ${formatShortList(failedNodeNames)}.`)
+  return addLeftOutNodes(plan, measurements)
+}
+
+function planForMembers(
+  ctx: ClusterContext,
+  members: readonly (NodeDisksAndDeletableItems & { readonly node: NodeName; readonly address: string })[],
+  lossNotes: readonly Note[],
+): DcosPlan {
+  const limits = getDiskPruneLimits(ctx)
+  const hasMore = members.some(({ itemsByKind }) => itemsByKind.get('zookeeper')?.length === maxDeletableMemberFiles)
+
+  return buildFreeMemberDisksPlan({
+    cluster: ctx.file.cluster,
+    limits,
+    nodes: members,
+    hasFullDisk: members.some(({ hasFullDisk }) => hasFullDisk),
+    notes: omitFalse<Note>(
+      onlyListedNote,
+      ...lossNotes,
+      `Each member keeps its newest ${limits.snapshots} snapshots that decode, and the logs that they need. No server is stopped.`,
+      hasMore && runAgainNote,
+    ),
+  })
+}
+
+function addLeftOutNodes(plan: DcosPlan, measurements: DiskMeasurements['nodes']): DcosPlan {
+  const failedNodeNames = measurements.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
+  const notes = omitFalse(
+    failedNodeNames.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodeNames)}.`,
+    ...listRefusals(measurements).map(describeRefusal),
+  )
+  return notes.reduce((planSoFar, note) => addReportNote(planSoFar, note), plan)
 }
 
 /**

@@ -6,6 +6,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { estimateSecondsUntilFull, type FreeSpaceReading } from './growth.ts'
 import type { DiskMeasurements } from './measure-disks.ts'
+import { listRefusals } from './refusals.ts'
 
 export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
@@ -15,6 +16,7 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
   const allDisks = measuredNodes.flatMap(({ node, disks: nodeDisks }) =>
     nodeDisks.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
+  const refused = listRefusals(nodes)
   return {
     disks: allDisks,
     deletable: measuredNodes.flatMap(({ node: nodeName, itemsByKind }) =>
@@ -26,6 +28,7 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
       })),
     ),
     failed: nodes.filter(measurement => 'error' in measurement),
+    ...(refused.length > 0 && { refused }),
     hasHistory: allDisks.some(disk => disk.fullIn !== undefined),
     ...(noAgents === undefined ? {} : { noAgents }),
   }

@@ -3,6 +3,19 @@
 . ../../dcos/scripts/node-state.sh
 . ./services.sh
 . ./journal.sh
+. ../../../formats/zookeeper/scripts/old-names.sh
+
+# sayOldFiles MOUNT: the KiB there that the newest three snapshots don't need. It goes by names, and opens no file.
+sayOldFiles() (
+  snapshots=$dataDir/version-2 logs=$logDir/version-2
+  third=$(named "$snapshots" snapshot | tail -n 3 | head -n 1)
+  [ -n "$third" ] || exit 0
+  say "old $1" "$(listOlderThan "${third%% *}" | while read -r name; do
+    folderOf "$name"
+    printf '%s\0' "$folder/$name"
+  done | timeout 3 xargs -0 -r stat -c '%d %b %B' -- 2>/dev/null |
+    awk -v device="$(stat -c %d -- "$1")" '$1 == device { bytes += $2 * $3 } END { printf "%.0f", bytes / 1024 }')"
+)
 
 # "Foreign" files are stray files beside ZooKeeper's data, and dumps and archives beside the data of other services.
 sayFullDisks() {
@@ -11,6 +24,7 @@ sayFullDisks() {
     for folder in ${dataDir:+"$dataDir" "$logDir"}; do
       [ "$(df -P "$folder" 2>/dev/null | awk 'NR == 2 { print $6 }')" = "$mount" ] || continue
       say "zookeeper $mount" yes
+      sayOldFiles "$mount"
       case $mount in "$dcosDataDir"/*) from=$mount ;; *) from="$dcosDataDir" ;; esac
       timeout 3 find "$from/" -xdev \( -name 'version-2*' -o -name '*dcosctl*' -o -name '*[![:print:]]*' \) -prune -o -type f -size +1024k \
         \( -path "$zookeeperRoot/*" ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \) \

@@ -2,23 +2,14 @@
 # items of each of the $kinds. It also takes the variables of deletable.sh.
 : "${logs?}" "${seconds?}" "${kinds?}" "${maxItems?}"
 . ./deletable.sh
-hasTime() { [ "$(($(date +%s) - now))" -lt "$seconds" ]; }
-bytes() { hasTime && timeout 120 du -skx ${2+"$2"} -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
-# Size and free space in KiB, and where it is mounted.
-disk() {
-  df -Pk -- "$1" | awk -v OFS='\t' '
-    NR == 2 { size = $2; free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print size, free, $0 }'
-}
-folder() { [ ! -d "$2" ] || printf 'use\t%s\t%s\t%s\n' "$(disk "$2")" "$1" "$(bytes "$2")"; }
+. ./usage.sh
 printf 'disk\t%s\n' "$(disk /)"
 folder 'sandboxes' "$agent/slaves"
 folder 'persistent volumes' "$agent/volumes"
 folder 'Mesos images' "$agent/store"
 folder 'DC/OS packages' "$dcos/packages"
-# Dumps and archives beside its data are not ZooKeeper's.
 for part in snapshot transactions; do folder 'ZooKeeper' "$zookeeper/$part/version-2"; done
-others=$(bytes "$zookeeper" --exclude=version-2)
-[ "${others:-0}" -lt 1048576 ] || printf 'use\t%s\t%s\t%s\n' "$(disk "$zookeeper")" "other files in ZooKeeper's folder" "$others"
+besideZookeeper "$zookeeper"
 folder 'logs' "$logs"
 data=$(docker info -f '{{.DockerRootDir}}')
 if [ -d "$data" ]; then

@@ -1,0 +1,129 @@
+// Reads a member's snapshots and logs as their owner, to find the old ones that it can do without.
+
+import { OperationError } from '../../base/errors.ts'
+import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import { getDataFolderVariables } from '../../cluster/discovery/zookeeper-server.ts'
+import { printLogWithoutPaddingScript } from '../../formats/zookeeper/hot-copy.ts'
+import { chooseKeptSnapshots } from '../../formats/zookeeper/kept-snapshots.ts'
+import type { DeletableDiskItem } from '../../plan/actions/node.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
+
+const listMemberFilesScript = readScript(import.meta, 'scripts/list-member-files.sh')
+const printSnapshotScript = readScript(import.meta, 'scripts/print-snapshot.sh')
+const deleteMemberFilesScript = readScript(import.meta, 'scripts/delete-member-files.sh')
+
+/** As many as ZooKeeper's own purge keeps at least. */
+export const keptMemberSnapshotCount = 3
+
+/** The most files that one plan deletes on a member. The next one finds the rest. */
+export const maxDeletableMemberFiles = 5000
+
+const timeoutMs = 15 * 60_000
+const idleTimeoutMs = 60_000
+
+export interface MemberData {
+  readonly host: Host
+  readonly server: ZookeeperServerSettings
+}
+
+/** The oldest snapshot that stays. It and the logs after it have been decoded. */
+interface OldestKeptSnapshot {
+  readonly name: string
+  readonly identity: string
+  readonly zxidHex: string
+}
+
+/** `refusal` says why nothing may be deleted on the member. */
+type OldFiles = { readonly items: readonly DeletableDiskItem[] } | { readonly refusal: string }
+
+export async function findOldMemberFiles(member: MemberData): Promise<OldFiles> {
+  const oldestKept = await verifyKeptFiles(member, await listMemberFiles(member))
+  if ('refusal' in oldestKept) return oldestKept
+
+  return { items: await listMemberFiles(member, oldestKept.zxidHex) }
+}
+
+/** Returns those of the files that still exist. */
+export async function keepExistingMemberFiles(
+  member: MemberData,
+  files: readonly DeletableDiskItem[],
+): Promise<readonly DeletableDiskItem[]> {
+  const existingNames = new Set((await listMemberFiles(member)).map(({ name }) => name))
+  return files.filter(({ name }) => existingNames.has(name))
+}
+
+/**
+ * Verifies again what stays, and then deletes the planned files that are still old and unchanged.
+ * @throws OperationError if nothing may be deleted by now
+ */
+export async function deleteOldMemberFiles(member: MemberData, planned: readonly DeletableDiskItem[]): Promise<void> {
+  const files = await listMemberFiles(member)
+  const oldestKept = await verifyKeptFiles(member, files)
+  if ('refusal' in oldestKept) throw new OperationError(`nothing was deleted, because ${oldestKept.refusal}`)
+
+  const existingNames = new Set(files.map(({ name }) => name))
+  const lines = planned
+    .filter(({ name }) => existingNames.has(name))
+    .map(({ name, identity }) => `${name} ${identity}\n`)
+  await runScriptOrThrow(member.host, 'deleting old snapshots and logs', deleteMemberFilesScript, {
+    runAs: member.server,
+    variables: {
+      ...getDataFolderVariables(member.server),
+      keptName: oldestKept.name,
+      keptIdentity: oldestKept.identity,
+      oldestKept: oldestKept.zxidHex,
+    },
+    stdin: Buffer.from(lines.join('')),
+    timeoutMs,
+  })
+}
+
+async function verifyKeptFiles(
+  member: MemberData,
+  files: readonly DeletableDiskItem[],
+): Promise<OldestKeptSnapshot | { readonly refusal: string }> {
+  const names = files.map(({ name }) => name)
+  const choice = await chooseKeptSnapshots(
+    { names, open: name => readMemberFile(member, name) },
+    keptMemberSnapshotCount,
+  )
+  if ('refusal' in choice) return choice
+
+  const { file: name, zxid } = choice.oldest
+  return { name, identity: files[names.indexOf(name)]?.identity ?? '', zxidHex: zxid.toString(16) }
+}
+
+/** The owner of the files can make the script print anything, so only lines of this shape count. */
+const fileLinePattern = /^((?:snapshot|log)\.[0-9a-f]{1,16}(?:\.gz|\.snappy)?) ([\d-]{5,64}) (\d{1,15})$/gm
+
+/** @param oldestKept with the zxid of a snapshot, lists only what that and later ones don't need */
+async function listMemberFiles({ host, server }: MemberData, oldestKept = ''): Promise<readonly DeletableDiskItem[]> {
+  const output = await runScriptOrThrow(host, "listing ZooKeeper's files", listMemberFilesScript, {
+    runAs: server,
+    variables: { ...getDataFolderVariables(server), oldestKept, maxItems: maxDeletableMemberFiles },
+    timeoutMs,
+    maxOutputBytes: 64 * 1024 * 1024,
+  })
+  if (!output.endsWith('end\n')) throw new OperationError("the list of ZooKeeper's files was cut short")
+
+  return [...output.matchAll(fileLinePattern)].map(([, name = '', identity = '', bytes]) => ({
+    name,
+    identity,
+    bytes: Number(bytes),
+  }))
+}
+
+async function* readMemberFile({ host, server }: MemberData, name: string): AsyncGenerator<Uint8Array> {
+  const isLog = name.startsWith('log.')
+  const nameVariable: ScriptVariables = isLog ? { logName: name } : { snapshotName: name }
+
+  yield* await host.stream(isLog ? printLogWithoutPaddingScript : printSnapshotScript, {
+    purpose: "reading ZooKeeper's files",
+    runAs: server,
+    variables: { ...getDataFolderVariables(server), ...nameVariable },
+    idleTimeoutMs,
+    isLarge: true,
+  })
+}
