@@ -25,7 +25,7 @@ export default class NodeLogs extends BaseCommand {
     agents: Flags.boolean({ description: 'from all agents that Mesos lists' }),
     unit: Flags.string({
       description:
-        "systemd unit; you can leave out `dcos-`. In an ensemble, the default is ZooKeeper's unit or container",
+        "systemd unit; you can leave out `dcos-`. In an ensemble, the default is ZooKeeper's log: its journal and files, or its container's",
       helpValue: 'UNIT',
     }),
     since: Flags.string({ description: 'how far to go back', default: '10m', helpValue: 'TIME' }),

@@ -1,5 +1,5 @@
 // The managers of servers that run directly on their host: in a unit, or started by hand.
-import { shell, suggest } from '../../base/text/suggestion.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { EnsembleMember } from '../config/schema.ts'
@@ -35,9 +35,10 @@ export const findMissingUnit = async (host: Host, unit: string): Promise<string 
 
 const manageOnHost = (
   member: EnsembleMember,
-): Pick<ServerManager, 'settings' | 'serverUser' | 'inspect' | 'findStopObstacle'> => ({
+): Pick<ServerManager, 'settings' | 'serverUser' | 'inspect' | 'findStopObstacle' | 'fixSuggestion'> => ({
   settings: getServerSettings(member),
   serverUser: { user: member.runAs },
+  fixSuggestion: suggest`see why ZooKeeper is down on ${member.name}, and how to start it:  dcosctl status`,
   inspect: (host, inspectionUser) => inspectServerOnHost(host, member, inspectionUser),
   findStopObstacle: async (_, { process }) => process && findWhyZookeeperCannotBeStopped(member, process),
 })
@@ -46,7 +47,6 @@ export const manageByUnit = (member: EnsembleMember, unit: string): ServerManage
   ...manageOnHost(member),
   label: unit,
   needsStandInUnit: false,
-  fixSuggestion: suggest`see why ZooKeeper is down on ${member.name}, and restart it:  dcosctl node exec ${member.name} --sudo -- ${String(shell`journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}`)}`,
   findStopSideEffect: host => findBoundUnitsProblem(host, unit),
   findStartObstacle: async (host, { process }) => (process ? undefined : findMissingUnit(host, unit)),
 })
@@ -55,7 +55,6 @@ export const manageByHand = (member: EnsembleMember): ServerManager => ({
   ...manageOnHost(member),
   label: 'without a unit',
   needsStandInUnit: true,
-  fixSuggestion: `read the log of ZooKeeper on ${member.name}, and start it there as ${member.runAs}`,
   findStopSideEffect: async () => undefined,
   async findStartObstacle(host, { process }) {
     // If the start script daemonizes, the unit ends with it and kills the server.

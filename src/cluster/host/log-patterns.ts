@@ -11,11 +11,14 @@ const hostFault = `No space left on device|Read-only file system|Input/output er
 export const knownFaultPatterns: readonly string[] = [
   hostFault,
   corruption,
-  `${portInUse}|Cannot assign requested address|Incompatible agent info|Configuration change not permitted|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
+  `${portInUse}|Cannot assign requested address|Unresolved address|Unrecognized VM option|Incompatible agent info|Configuration change not permitted|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
 ]
 
 /** What ZooKeeper logs when its start fails (QuorumPeerMain.java). */
 export const abnormalExitText = 'exiting abnormally'
+
+/** What a server or its JVM prints before it ends, unlike the exceptions of warnings. For JavaScript and grep. */
+export const fatalErrorPattern = 'ERROR|FATAL|Error|^Exception'
 
 /** Matches any error. Healthy services log such lines too. */
 const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d{4} /

@@ -5,6 +5,12 @@ import { parseCertificateBundle } from '../dcos/host-facts.ts'
 import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
 import { parseContainerDiagnostics, type ServiceProcessDiagnostics } from './container-diagnostics.ts'
+import {
+  describeEndOfLog,
+  explainMissingLastWords,
+  type LogFilesOrError,
+  listProcessLines,
+} from './log-file-diagnostics.ts'
 import { type OtherUnits, parseOtherUnits } from './other-units.ts'
 import { type DiagnosedServiceName, diagnosedServices } from './service-layout.ts'
 import { exitWindowSeconds, journalVariables, parseUnitJournal } from './unit-journal.ts'
@@ -34,6 +40,8 @@ export interface SystemdUnitDiagnostics extends ServiceProcessDiagnostics {
   readonly owners?: { readonly found: string; readonly wanted: string; readonly folders: readonly string[] } | undefined
   /** The path of ZooKeeper's newest log, if it lacks even the header. */
   readonly emptyLog?: string | undefined
+  /** A sentence about a member's log files: how they end, or why they don't show the cause. */
+  readonly logNote?: string
 }
 
 export interface NodeDiagnostics extends Partial<OtherUnits> {
@@ -54,8 +62,13 @@ export interface NodeDiagnostics extends Partial<OtherUnits> {
 /**
  * Parses the script's output, and leaves out whatever the node could not report.
  * @param redact removes secrets from the lines of a log
+ * @param logFiles those of a member's server
  */
-export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: string) => string): NodeDiagnostics {
+export function parseNodeDiagnostics(
+  scriptOutput: string,
+  redact: (logText: string) => string,
+  logFiles?: LogFilesOrError,
+): NodeDiagnostics {
   const parsedOutput = parseKeyValues(scriptOutput)
   const { said: outputEntries, getValue } = parsedOutput
   const listPathsWithPrefix = (keyPrefix: string) =>
@@ -75,7 +88,7 @@ export function parseNodeDiagnostics(scriptOutput: string, redact: (logText: str
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
       }),
     })),
-    units: diagnosedServices.flatMap(service => parseUnitEvidence(service, parsedOutput, redact) ?? []),
+    units: diagnosedServices.flatMap(service => parseUnitEvidence(service, parsedOutput, redact, logFiles) ?? []),
     ...parseOtherUnits(parsedOutput, redact),
     certificates: listPathsWithPrefix('certificate').flatMap(certificatePath => {
       const latestExpiryIso = parseCertificateBundle(getValue(`certificate ${certificatePath}`) ?? '')
@@ -98,6 +111,7 @@ function parseUnitEvidence(
   service: DiagnosedServiceName,
   lines: KeyValues,
   redact: (logText: string) => string,
+  logFiles: LogFilesOrError | undefined,
 ): SystemdUnitDiagnostics | undefined {
   const { getValue, getValues } = lines
   const [, portText, unitName] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(getValue(`service ${service}`) ?? '') ?? []
@@ -112,7 +126,12 @@ function parseUnitEvidence(
   if (portText === undefined || activeState === undefined) return undefined
 
   const journalLines = getValues(`journal ${service}`)
-  const { exit, recentError, hasChildCrashed } = parseUnitJournal(journalLines, hostUptimeSecs ?? 0, redact)
+  const { exit, recentError, hasChildCrashed } = parseUnitJournal(
+    journalLines,
+    hostUptimeSecs ?? 0,
+    redact,
+    listProcessLines(logFiles),
+  )
   // ZooKeeper opens its port before it reads its files, so it also listens between two crashes.
   const hasStarted = isListening && !hasChildCrashed
   const [, takenPort, pid, program] =
@@ -120,7 +139,7 @@ function parseUnitEvidence(
   const [oddOwner, wanted] = service === 'zookeeper' ? [getValue('owner'), getValue('user')] : []
   const isStopped = activeState === 'inactive' || activeState === 'failed'
   const isRestarting = /^(auto-restart|start-pre)/.test(getUnitProperty('SubState') ?? '')
-  return {
+  const diagnostics: SystemdUnitDiagnostics = {
     service,
     unit: unitName,
     state: isStopped ? 'stopped' : getValue(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
@@ -133,6 +152,21 @@ function parseUnitEvidence(
     emptyLog: service === 'zookeeper' ? /^\/[ -~]*\/log\.[0-9a-f]+$/.exec(getValue('emptyLog') ?? '')?.[0] : undefined,
     ...parseContainerDiagnostics(lines, redact),
   }
+  return logFiles ? addLogNote(diagnostics, logFiles, redact) : diagnostics
+}
+
+function addLogNote(
+  diagnostics: SystemdUnitDiagnostics,
+  logFiles: LogFilesOrError,
+  redact: (logText: string) => string,
+): SystemdUnitDiagnostics {
+  const { log, exit, state, unit, seconds, closedPort } = diagnostics
+  if (log !== undefined) return diagnostics
+  if (exit) return { ...diagnostics, logNote: explainMissingLastWords(logFiles, state !== 'stopped') }
+
+  const wasStoppedOnPurpose = state === 'stopped' && unit !== undefined
+  if (wasStoppedOnPurpose || closedPort === undefined) return diagnostics
+  return { ...diagnostics, ...describeEndOfLog(logFiles, seconds, redact) }
 }
 
 /** @param skipsServices leaves out ZooKeeper, Mesos and Marathon, which take most of the script's time */

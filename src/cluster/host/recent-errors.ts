@@ -2,7 +2,7 @@
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import { knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
-import { toQuote } from './unit-journal.ts'
+import { type ProcessLine, toQuote } from './unit-journal.ts'
 
 const windowSeconds = 180
 const problemPattern =
@@ -17,6 +17,15 @@ export const recentErrorsScript = withVariables(readScript(import.meta, 'scripts
   probedPort: probedPortPattern,
   windowSeconds,
 })
+
+/** Returns the input of that script, for the lines that ZooKeeper has written to files. */
+export const formatAsJournal = (lines: readonly ProcessLine[]): Buffer =>
+  Buffer.from(
+    lines
+      .toReversed()
+      .map(({ uptimeSeconds, text }) => `[${uptimeSeconds.toFixed(3)}] host ZooKeeper: ${text}\n`)
+      .join(''),
+  )
 
 export interface RecentError {
   readonly program: string

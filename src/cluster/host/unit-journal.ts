@@ -1,7 +1,13 @@
 // Reads from a unit's journal how its last process ended, and what that process said. systemd 219 has neither invocation
 // ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
 
-import { abnormalExitText, isErrorLine, knownFaultPatterns, probedPortPattern } from './log-patterns.ts'
+import {
+  abnormalExitText,
+  fatalErrorPattern,
+  isErrorLine,
+  knownFaultPatterns,
+  probedPortPattern,
+} from './log-patterns.ts'
 
 /** An end of the unit's process that nobody asked for. */
 export interface ProcessExit {
@@ -32,11 +38,14 @@ const errorWindowSeconds = 180
 const maxWaitingSeconds = 240
 const maxWaitingAtBootSeconds = 60
 
-interface Entry {
+export interface ProcessLine {
   /** Seconds since the boot. */
   readonly uptimeSeconds: number
-  readonly isSystemd: boolean
   readonly text: string
+}
+
+interface Entry extends ProcessLine {
+  readonly isSystemd: boolean
 }
 
 /** One start of a unit, and all that was logged until the next. */
@@ -50,13 +59,16 @@ interface Attempt {
 /**
  * @param journalLines the entries that `journal` printed
  * @param redact removes secrets from a text. It gets whole lines together, since a secret may span several.
+ * @param fileLines what the unit's processes have written to files. Its time tells of which start a line is.
  */
 export function parseUnitJournal(
   journalLines: readonly string[],
   uptimeSeconds: number,
   redact: (logText: string) => string,
+  fileLines: readonly ProcessLine[] = [],
 ): UnitJournal {
-  const startAttempts = splitIntoAttempts(withoutProbes(journalLines.toReversed().flatMap(parseEntry)))
+  const entries = addFileLines(journalLines.toReversed().flatMap(parseEntry), fileLines)
+  const startAttempts = splitIntoAttempts(withoutProbes(entries))
   const currentAttempt = startAttempts.at(-1)
   const toRedactedLines = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
   const currentEntries = currentAttempt && !currentAttempt.end ? currentAttempt.logEntries : []
@@ -66,6 +78,8 @@ export function parseUnitJournal(
   const errorLine = findKnownFault(recentLogLines) ?? recentLogLines.findLast(isErrorLine)
   const fails = listRelevantFailures(startAttempts, uptimeSeconds)
   const last = fails.at(-1)
+  // The next start may have emptied the file with the last words. In a loop, it fails in the same way.
+  const repeatedError = fileLines.length > 0 && fails.length > 1 ? quoteFatalError(recentLogLines) : undefined
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (fails[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
     recentError: errorLine && toQuote(withRootException(errorLine, recentLogLines)),
@@ -76,7 +90,7 @@ export function parseUnitJournal(
       exitCount: fails.length,
       mayBeWaiting: waitedSeconds < maxWaitingSeconds,
       isWaitingAtBoot: waitedSeconds < maxWaitingAtBootSeconds && fails[0] === startAttempts[0],
-      excerpt: quoteLastWords(toRedactedLines(last.logEntries)),
+      excerpt: quoteLastWords(toRedactedLines(last.logEntries)) ?? repeatedError,
     },
   }
 }
@@ -84,6 +98,17 @@ export function parseUnitJournal(
 function parseEntry(line: string): readonly Entry[] {
   const [, uptimeText, program, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
   return text === undefined ? [] : [{ uptimeSeconds: Number(uptimeText), isSystemd: program === 'systemd[1]', text }]
+}
+
+/** Lines from before the first entry are left out, since they may be of any earlier start. */
+function addFileLines(journalEntries: readonly Entry[], fileLines: readonly ProcessLine[]): readonly Entry[] {
+  if (fileLines.length === 0) return journalEntries
+
+  const firstUptime = journalEntries[0]?.uptimeSeconds ?? 0
+  const fileEntries = fileLines
+    .filter(({ uptimeSeconds }) => uptimeSeconds >= firstUptime)
+    .map((line): Entry => ({ ...line, isSystemd: false }))
+  return [...journalEntries, ...fileEntries].toSorted((a, b) => a.uptimeSeconds - b.uptimeSeconds)
 }
 
 function withoutProbes(journalEntries: readonly Entry[]): readonly Entry[] {
@@ -155,17 +180,28 @@ const findKnownFault = (logLines: readonly string[]): string | undefined =>
 /** What glog, Java and Node.js print around a stack trace or an exit. */
 const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$|# +(-XX:|Executing ))|Exiting JVM with code/
 
+/** What zkServer.sh prints whatever becomes of the server, also when a unit runs it to stop one that has ended. */
+const startScriptPattern =
+  /^(\/\S*\/java$|(ZooKeeper )?(remote )?JMX |Using config: |(Starting zookeeper \.\.\. )?(STARTED|FAILED TO START)?$|Stopping zookeeper |STOPPED$)|: kill: .* No such process$/
+
 /** An error this close to a process's end is taken as its reason. Earlier ones are often harmless. */
 const maxLinesAfterLastError = 5
 
 export function quoteLastWords(processLogLines: readonly string[]): string | undefined {
-  const messages = processLogLines.filter(line => !traceLinePattern.test(line))
+  const messages = processLogLines.filter(line => !traceLinePattern.test(line) && !startScriptPattern.test(line))
   const lastLines = messages.slice(-maxLinesAfterLastError)
   const errorLine =
     findKnownFault(messages) ??
     lastLines.findLast(line => line.startsWith('Caused by: ')) ??
     lastLines.findLast(isErrorLine)
   return toQuote(errorLine === undefined ? messages.slice(-3) : withRootException(errorLine, messages)) || undefined
+}
+
+function quoteFatalError(logLines: readonly string[]): string | undefined {
+  const messages = logLines.filter(line => !traceLinePattern.test(line))
+  const isFatal = (line: string): boolean => new RegExp(fatalErrorPattern).test(line) && isErrorLine(line)
+  const errorLine = findKnownFault(messages) ?? messages.findLast(isFatal)
+  return errorLine && toQuote(withRootException(errorLine, messages))
 }
 
 const exceptionPattern = /^(Caused by: )?(\w{1,40}\.){1,12}\w{1,60}(Exception|Error)\b/

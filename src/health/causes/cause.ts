@@ -154,10 +154,10 @@ export function suggestRestart(suggestionLabel: string, failedUnit: UnhealthyUni
     : suggest`${suggestionLabel}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }
 
-export const suggestReadingLog = (
-  { unit, container }: Pick<SystemdUnitDiagnostics, 'unit' | 'container'>,
+export function suggestReadingLog(
+  { unit, exit }: Pick<SystemdUnitDiagnostics, 'unit' | 'exit'>,
   nodes: readonly NodeName[],
-): Suggestion =>
-  unit === undefined && container === undefined
-    ? `read its log on ${formatFullList(nodes)}`
-    : suggest`read its log:  dcosctl node logs ${nodes.slice(0, 5)} ${unit === undefined ? [] : ['--unit', unit]} --since 5m`
+): Suggestion {
+  const minutes = 5 + Math.floor((exit?.secondsAgo ?? 0) / 300) * 5
+  return suggest`read its log:  dcosctl node logs ${nodes.slice(0, 5)} ${unit === undefined ? [] : ['--unit', unit]} --since ${minutes}m`
+}

@@ -7,7 +7,13 @@ import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
 import { readNodeRecords } from '../../cluster/discovery/node-records.ts'
 import { buildFirewallRuleRemoval, describeFactChange } from '../../cluster/host/fact-changes.ts'
-import { parseRecentErrors, type RecentError, recentErrorsScript } from '../../cluster/host/recent-errors.ts'
+import { listProcessLines } from '../../cluster/host/log-file-diagnostics.ts'
+import {
+  formatAsJournal,
+  parseRecentErrors,
+  type RecentError,
+  recentErrorsScript,
+} from '../../cluster/host/recent-errors.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -17,7 +23,7 @@ import {
   unexplainedCauseId,
   unitFailingCauseId,
 } from '../status/cluster-status.ts'
-import { getRedactor } from './collect-evidence.ts'
+import { getRedactor, readMemberLogFiles } from './collect-evidence.ts'
 import { wrapChange } from './format-causes.ts'
 import { stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
 
@@ -145,7 +151,8 @@ async function fetchRecentErrors(
   node: NodeName,
   args: readonly string[],
 ): Promise<readonly (RecentError & { readonly node: NodeName })[]> {
-  const options = { purpose: 'reading its recent errors', args, timeoutMs: 10_000, maxOutputBytes: 1024 * 1024 }
+  const stdin = formatAsJournal(listProcessLines(await readMemberLogFiles(ctx, node)))
+  const options = { purpose: 'reading its recent errors', args, stdin, timeoutMs: 10_000, maxOutputBytes: 1024 * 1024 }
   const output = await runAsRootOnNode(ctx, node, recentErrorsScript, { ...options, runAs: 'root-if-allowed' }).catch(
     () => '',
   )

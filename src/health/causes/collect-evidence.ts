@@ -1,5 +1,6 @@
 // Collects evidence from the masters and from agents that look suspicious.
 import { setTimeout as pause } from 'node:timers/promises'
+import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { cutDefinitions } from '../../base/text/cut-definitions.ts'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
@@ -13,6 +14,8 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { hasAutopurge } from '../../cluster/ensemble/setting-risks.ts'
+import type { LogFilesOrError } from '../../cluster/host/log-file-diagnostics.ts'
+import { findLoggingServer, readServerLogFiles } from '../../cluster/host/log-files.ts'
 import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import { toQuote } from '../../cluster/host/unit-journal.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
@@ -42,11 +45,48 @@ export async function collectNodeEvidence(
     maxOutputBytes: 4 * 1024 * 1024,
   })
   const localEndSeconds = Date.now() / 1000
-  const redact = /^journal /m.test(output) ? await getRedactor(ctx) : () => ''
-  const diagnostics = { ...parseNodeDiagnostics(output, redact), ...describeMember(ctx, node) }
+  const logFiles = await readLogFilesIfFailing(ctx, node, output)
+  const redact = logFiles || /^journal /m.test(output) ? await getRedactor(ctx) : () => ''
+  const diagnostics = { ...parseNodeDiagnostics(output, redact, logFiles), ...describeMember(ctx, node) }
   return diagnostics.now === undefined
     ? diagnostics
     : { ...diagnostics, skewSeconds: [diagnostics.now - localEndSeconds, diagnostics.now + 1 - queriedAtUnixSeconds] }
+}
+
+/** Longer than most starts take to fail. */
+const maxWaitForErrorSeconds = 8
+/** A server that has run for this long is not about to fail at its start. */
+const maxLoopSeconds = 30
+const maxLogFileBytes = 256 * 1024
+
+async function readLogFilesIfFailing(
+  ctx: ClusterContext,
+  node: NodeName,
+  diagnosticsOutput: string,
+): Promise<LogFilesOrError | undefined> {
+  const [server] = parseNodeDiagnostics(diagnosticsOutput, String).units
+  if (!server || (server.closedPort === undefined && !server.exit)) return undefined
+
+  const { exit, state, seconds = 0, log } = server
+  const isStartedAgain = state === 'restarting' || (state === 'running' && seconds < maxLoopSeconds)
+  const isLoopingSilently = isStartedAgain && (exit?.exitCount ?? 0) > 1 && log === undefined
+  return readMemberLogFiles(ctx, node, isLoopingSilently ? maxWaitForErrorSeconds : 0)
+}
+
+/** Returns undefined unless the node is a member of an ensemble whose server runs on its host. */
+export async function readMemberLogFiles(
+  ctx: ClusterContext,
+  node: NodeName,
+  waitSeconds = 0,
+): Promise<LogFilesOrError | undefined> {
+  const server = findLoggingServer(ctx, findEnsembleMember(ctx, node))
+  if (!server) return undefined
+
+  try {
+    return await readServerLogFiles(await ctx.hosts.host(node), server, { maxBytes: maxLogFileBytes, waitSeconds })
+  } catch (error) {
+    return { error: errorMessage(error) }
+  }
 }
 
 function describeMember(ctx: ClusterContext, node: NodeName): Pick<NodeEvidenceWithClockOffset, 'member'> {

@@ -18,6 +18,7 @@ import {
   type CauseFoundByRule,
   type ClusterEvidence,
   type DiagnosisRule,
+  findUnhealthyUnits,
   type HostEvidence,
   isDcosUnit,
   suggestReadingLog,
@@ -84,10 +85,25 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], zookeeperUnit => {
 const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: HostEvidence): Suggestion =>
   suggest`look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], shell`'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
 
-/** Only a refusal of TLS comes with a remedy. Members that are refused alike are one cause. */
+/** A server opens its port before it reads its files, and drops who waits there if it then ends. */
+const maxStartSeconds = 15
+
+const isStartingOrEnding = ({ state, exit, closedPort, seconds }: UnhealthyUnit): boolean =>
+  state !== 'running' ||
+  exit !== undefined ||
+  closedPort !== undefined ||
+  (seconds ?? maxStartSeconds) < maxStartSeconds
+
+/** Only a refusal of TLS or a hang-up comes with a remedy. Members that are refused alike are one cause. */
 const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-tls',
-  find({ masters: allMasters }, openSymptoms) {
+  find(evidence, openSymptoms) {
+    const unsteadyNodes = findUnhealthyUnits(evidence, openSymptoms)
+      .filter(unit => unit.service === 'zookeeper' && getServiceFailure(unit, evidence)?.hangsUp)
+      .filter(isStartingOrEnding)
+      .map(({ node }) => node)
+    const allMasters = evidence.masters.filter(({ name }) => !unsteadyNodes.includes(name))
+
     const tlsRefusals = allMasters.flatMap(({ name: masterName, zookeeper: zkModeAnswer }) =>
       'trouble' in zkModeAnswer && zkModeAnswer.remedy !== undefined && openSymptoms.has(`zookeeper:${masterName}`)
         ? [{ name: masterName, errorText: zkModeAnswer.trouble, remedy: zkModeAnswer.remedy }]

@@ -61,6 +61,8 @@ export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }:
 
 const quote = (logText: string | undefined): string => (logText === undefined ? '' : `: "${logText}"`)
 
+const formatLogNote = ({ logNote }: UnhealthyUnit): string => (logNote === undefined ? '' : ` ${logNote}`)
+
 /** Returns how a process ended and its last words, to follow what its unit does. */
 const describeExit = ({ exitText, exitCount, excerpt: logText }: ProcessExit): string =>
   ` (${exitText}${exitCount > 1 ? `, ${exitCount} restarts` : ''})${quote(logText)}`
@@ -71,15 +73,16 @@ const stopped: UnitRule = (failedUnit, { now }) => {
   if (failedUnit.isLost) return { says: `${label} has no container.`, next: [createContainerSuggestion] }
   if (unit === undefined)
     return {
-      says: `${label} does not run${exit ? describeExit(exit) : ''}.`,
+      says: `${label} does not run${exit ? describeExit(exit) : ''}.${formatLogNote(failedUnit)}`,
       next: [suggestReadingLog(failedUnit, [node]), suggestRestart('then start it', failedUnit)],
     }
   const stoppedSinceText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
-  return {
-    says: `${label} ${stoppedSinceText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.`,
-    next: [suggest`start it:  ${buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)}`],
-  }
+  const says = `${label} ${stoppedSinceText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.${formatLogNote(failedUnit)}`
+  const startCommand = buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)
+  if (!exit || isDcosUnit(failedUnit)) return { says, next: [suggest`start it:  ${startCommand}`] }
+
+  return { says, next: [suggestReadingLog(failedUnit, [node]), suggest`fix the cause, and start it:  ${startCommand}`] }
 }
 
 /**
@@ -109,7 +112,10 @@ const failing: UnitRule = (unit, evidence) => {
     ? `ended ${exit.exitCount > 1 ? `${exit.exitCount} times, last ` : ''}${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and ${unit.container ? 'its policy' : 'systemd'} starts it again`
     : 'fails each time it starts'
   const noLeaderSuffix = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
-  return { says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}`, next: [suggestReadingLog(unit, nodes)] }
+  return {
+    says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}${log === undefined ? formatLogNote(unit) : ''}`,
+    next: [suggestReadingLog(unit, nodes)],
+  }
 }
 
 /** The other servers hold the same data, and usually have the same heap. */
@@ -172,7 +178,7 @@ const hung: UnitRule = (unit, evidence) => {
   return (
     (isPortClosed || serviceQueryFailure?.isSilent === true) && {
       says: isPortClosed
-        ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.`
+        ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.${formatLogNote(unit)}`
         : `${unit.label} runs, but does not answer.`,
       next: [suggestReadingLog(unit, unit.nodes), suggestRestart('then, if it is not just busy, restart it', unit)],
     }

@@ -109,6 +109,7 @@ export async function captureQueryResultOrError<T>(
       ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
       ...((error instanceof ZookeeperUnaskableError || error instanceof ZookeeperHangsUpError) &&
         error.next[0] !== undefined && { remedy: error.next[0] }),
+      ...(error instanceof ZookeeperHangsUpError && { hangsUp: true }),
       ...(isAwaitingQuorum && { lacksQuorum: isAwaitingQuorum }),
       ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !isAwaitingQuorum)) && {
         isSilent: true,

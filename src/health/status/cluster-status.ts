@@ -27,6 +27,8 @@ export interface QueryFailure<T> {
   readonly isSilent?: true
   /** True if a ZooKeeper server is running but has no quorum. */
   readonly lacksQuorum?: true
+  /** True if a ZooKeeper server has closed the connection without an answer. */
+  readonly hangsUp?: true
   /** Suggested fixes, set if the login or sudo failed. */
   readonly noLogin?: readonly Suggestion[]
   /** Set if the machine has a new host key, no DC/OS, or another cluster id. */

@@ -3,11 +3,11 @@
 import { readScript, type ScriptVariables, withVariables } from '../../base/shell/script.ts'
 import { formatDuration } from '../../base/text/durations.ts'
 import { wrapScriptAsUser } from '../../clients/ssh/other-user.ts'
+import { buildReadLogFilesScript } from '../../cluster/host/log-files.ts'
 import type { DataMove, SettingChange } from '../../plan/actions/member.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 
 const restartScript = readScript(import.meta, 'scripts/restart.sh')
-const printOutFileScript = readScript(import.meta, 'scripts/print-out-file.sh')
 const installCommandScript = readScript(import.meta, 'scripts/run-install-command.sh')
 const configureScript = readScript(import.meta, 'scripts/configure.sh')
 const moveDataScript = readScript(import.meta, 'scripts/move-data.sh')
@@ -39,7 +39,10 @@ export const getServerVariables = ({
   config: cfgPath,
   port: clientPort,
   errorPattern,
-  outFileScript: wrapScriptAsUser({ user }, withVariables(printOutFileScript, { errorPattern })),
+  // A container has functions of its own, and its runtime keeps its log.
+  logFilesScript: serviceFunctions
+    ? ''
+    : wrapScriptAsUser({ user }, buildReadLogFilesScript({ user, unit, config: cfgPath })),
 })
 
 export const buildRestartScript = (server: ServerToRestart): string =>

@@ -5,7 +5,7 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { chooseLogReader } from './server-log.ts'
+import { chooseLogReader, type LogReader } from './server-log.ts'
 import {
   buildJournalctlSinceFlag,
   maxJournalEntriesPerRead,
@@ -32,21 +32,25 @@ interface LogRequest {
 }
 
 export function createMergedJournalReader(
-  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
   { nodes, unit, since }: LogRequest,
   listener: MergedJournalListener,
 ) {
   const cursorFlagByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
-  const getReader = (node: NodeName) => chooseLogReader(findEnsembleMember(ctx, node), unit)
+  const createReader = (node: NodeName) => chooseLogReader(findEnsembleMember(ctx, node), unit, ctx)
   // Refuses at once if a node needs a unit to be named.
-  nodes.forEach(getReader)
+  nodes.forEach(createReader)
+  const readerByNode = new Map<NodeName, LogReader>()
   const unreadableNodes = new Set<NodeName>()
   let heldBackEntries: readonly NodeJournalEntry[] = []
 
   const readJournal = async (node: NodeName): Promise<Answer> => {
     try {
       const host = await ctx.hosts.host(node)
-      return { node, ...(await getReader(node)(host, cursorFlagByNode.get(node) ?? '')) }
+      // The login finds a member's container and settings.
+      const read = readerByNode.get(node) ?? createReader(node)
+      readerByNode.set(node, read)
+      return { node, ...(await read(host, cursorFlagByNode.get(node) ?? '')) }
     } catch (error) {
       return { node, error: errorMessage(error) }
     }
@@ -61,6 +65,7 @@ export function createMergedJournalReader(
       return
     }
     if (unreadableNodes.delete(node)) listener.note(`The journal of ${node} can be read again.`)
+    for (const note of nodeRead.notes ?? []) listener.note(note)
     if (nodeRead.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
   }
 

@@ -23,6 +23,8 @@ export interface SystemdJournalBatch {
    * comes next time.
    */
   readonly cut: boolean
+  /** What the operator should know about the files from which entries come. */
+  readonly notes?: readonly string[]
 }
 
 /** The most entries to read from one node at a time. */
@@ -52,6 +54,9 @@ const sinceClock = (nodeTimeMicros: string): string => `--since=@${Math.floor(Nu
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */
 export const buildJournalctlSinceFlag = (secondsAgo: number): string => `--since=-${Math.ceil(secondsAgo)}s`
+
+/** Returns the seconds of such an argument. */
+export const parseJournalctlSinceFlag = (flag: string): number => Number(/^--since=-(\d+)s$/.exec(flag)?.[1] ?? 0)
 
 /**
  * Reads a unit's entries, starting at the `journalctl` argument `from`.

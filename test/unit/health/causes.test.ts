@@ -746,11 +746,20 @@ test('a server that runs standalone is a quorum only if it is the only one', () 
 
 test.each([
   ['zookeeper.service', 'read its log:  dcosctl node logs m2 --unit zookeeper.service --since 5m'],
-  [undefined, 'read its log on m2'],
+  [undefined, 'read its log:  dcosctl node logs m2 --since 5m'],
 ])('an unexplained failure in an ensemble points to the log, since `support` is for DC/OS (unit: %s)', (unit, hint) => {
   const found = diagnoseEnsemble({ ...healthy, ...zookeeperOfM2({ unit }, { trouble: 'a strange answer' }) })
 
   expect(found).toMatchObject([{ id: 'unexplained', next: [hint] }])
+})
+
+test('a server that drops connections while it starts or ends is not taken for one with too many clients', () => {
+  const hangUp = { trouble: 'it closes connections', hangsUp: true, remedy: 'restart its clients' } as const
+  const idsOf = (unit: Partial<SystemdUnitDiagnostics>) => ids(zookeeperOfM2(unit, hangUp))
+
+  expect(idsOf({ seconds: 3 })).toEqual(['starting'])
+  expect(idsOf({ exit: crashingDns.exit })).toEqual(['failing'])
+  expect(idsOf({})).toEqual(['zookeeper-tls'])
 })
 
 test('a full heap is named also while the server serves between two crashes', () => {

@@ -4,6 +4,7 @@ import { shell, toStoredSuggestion } from '../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
+import { describeLossInOldFiles } from '../../../src/health/loss-in-old-files.ts'
 import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
 import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
 import { checkBackupForRecovery } from '../../../src/operations/recover/check-backup.ts'
@@ -68,6 +69,18 @@ test.each<[string, typeof dcos | typeof ensemble, Counted[], string[]]>([
 
   expect(await failingIn(ctx)).toEqual(ids)
   expect((await getStatus(ctx)).causes.flatMap(({ id }) => (lossIds.includes(id) ? id : []))).toEqual(ids)
+})
+
+test.each<[string, Counted[], boolean]>([
+  ['nothing is lost', [{ znodes: 3 }], false],
+  ['the ensemble has lost its znodes', [{ znodes: 9000 }], true],
+  ['a backup is suspect', [{ znodes: 3 }, { znodes: 0 }], true],
+])('pruning a disk says whether old files may hold lost znodes: %s', async (_, backups, warns) => {
+  const { ctx } = await withBackups(fakeEnsemble().ctx, ...backups)
+
+  expect(await describeLossInOldFiles(ctx)).toEqual(
+    warns ? expect.stringContaining('may hold the lost znodes') : undefined,
+  )
 })
 
 test('one member that is empty is no loss of the ensemble', async () => {

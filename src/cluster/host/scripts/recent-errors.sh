@@ -1,10 +1,10 @@
 # Prints `error=FIRST COUNT PROGRAM: TEXT` for each kind of line that matches $trouble. FIRST is how many seconds ago that
 # kind first appeared, as far as the script has read. Lines are of one kind if they differ only in numbers. With
-# arguments, it reads only lines that contain one of these IPv4 addresses.
+# arguments, it reads only lines that contain one of these IPv4 addresses. Stdin has more lines like the journal's.
 : "${trouble?}" "${ignoredPrograms?}" "${probedPort?}" "${windowSeconds?}"
 export LC_ALL=C
 read -r up _ </proc/uptime
-timeout 5 journalctl --quiet --no-pager --boot --output=short-monotonic --reverse 2>/dev/null |
+{ cat; timeout 5 journalctl --quiet --no-pager --boot --output=short-monotonic --reverse 2>/dev/null; } |
   awk -v up="$up" -v addresses="$*" -v trouble="$trouble" -v ignored="$ignoredPrograms" -v probed="$probedPort" -v window="$windowSeconds" '
     BEGIN { gsub(/[.]/, "[.]", addresses); gsub(/ /, "|", addresses); if (addresses != "") about = "[^0-9.](" addresses ")([^0-9]|$)" }
     NR > 50000 { exit }

@@ -1,14 +1,24 @@
 # Library: stops and starts a member's server. $errorPattern matches what it prints when it can't start, and
-# $outFileScript is print-out-file.sh as the server's user.
-: "${unit?}" "${config?}" "${port?}" "${errorPattern?}" "${outFileScript?}"
+# $logFilesScript is cluster/host/scripts/read-log-files.sh as the server's user.
+: "${unit?}" "${config?}" "${port?}" "${errorPattern?}" "${logFilesScript?}"
 . ../../../base/shell/service.sh
 . ../../../cluster/ensemble/scripts/servers.sh
 
 # shellcheck disable=SC2120 # The trap passes an option.
 start() { systemctl reset-failed "$unit" 2>/dev/null; systemctl start "$@" "$unit"; }
+
+readLogFiles() { timeout 20 /bin/sh -c "$logFilesScript" dcosctl "$1" "${logCursor-}" "$2" 2>/dev/null </dev/null; }
+
+# Notes where the log files are and where they end, so that no error of an earlier start is shown.
+markLogFiles() { logCursor=$(readLogFiles 0 0 | grep -a '^file ' | head -c 16384); }
+
+printNewLogLines() {
+  readLogFiles 65536 3 | sed -n 's/^data //p' | while read -r data; do printf '%s\n' "$data" | base64 -d; done
+}
+
 failed() {
-  { /bin/sh -c "$outFileScript" dcosctl "$began" "$logs" "${config%/*}/../logs/"
-    printServiceLog "$began"; } 2>/dev/null | grep -E "$errorPattern" | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
+  { printNewLogLines; printServiceLog "$began"; } 2>/dev/null |
+    grep -aE "$errorPattern" | cut -c 1-200 | awk '!seen[$0]++' | head -n 2
   sayHold
   echo "$serviceName $1"
   exit 1
@@ -16,8 +26,7 @@ failed() {
 
 # From here on, the server is started however the script ends. Some units only send a signal, so it waits for the process.
 stopServer() {
-  logs=$(findServer "$config" && readlink "/proc/$pid/fd/1" | sed -n 's,^\(/.*/\)zookeeper[^/]*[.]out$,\1,p')
-  [ -n "$logs" ] || logs=/var/log/zookeeper/
+  markLogFiles
   trap 'start --no-block' EXIT
   trap 'exit 143' HUP INT TERM
   echo "stopping $serviceName"
@@ -34,6 +43,7 @@ stopServer() {
 startServer() {
   trap - EXIT
   echo "starting $serviceName"
+  markLogFiles
   began=$(date +%s)
   start || failed 'did not start'
   endHold || failed 'runs, but is still held'

@@ -3,6 +3,15 @@ import type { Mutation } from '../mutation.ts'
 
 export const nodeMutations: readonly Mutation[] = [
   {
+    name: 'logs/as-user',
+    rule: "A server's log files are read as its user, who chooses where they are.",
+    file: 'src/cluster/host/log-files.ts',
+    find: 'runAs: { user: server.user },',
+    replace: "runAs: 'root',",
+    tests: ['test/unit/cluster/host/log-files.test.ts'],
+    testTitle: 'files are read as',
+  },
+  {
     name: 'disk/own-folder',
     rule: 'Root deletes nothing in a folder that others can write to.',
     file: 'src/operations/disk/scripts/delete.sh',

@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync, utimesSync } from 'node:fs'
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -99,16 +99,19 @@ test('a server that ends again fails the script at once, with its error', async 
   })
 })
 
-test('an error that zkServer.sh has sent to a file is shown, and one from an earlier start is not', async () => {
-  const { folder, server, sh } = await unit({ listens: false })
-  writeFiles(folder, { 'conf/zoo.cfg': '', 'logs/zookeeper.out': 'java.io.IOException: earlier\n' })
-  utimesSync(join(folder, 'logs/zookeeper.out'), 1, 1)
-  const restart = (work = '') => sh(restartAround({ ...server, config: join(folder, 'conf/zoo.cfg') }, work)).said
+test.each([
+  ['zookeeper-zk-server-zk1.out', '>'],
+  ['zookeeper.log', '>>'],
+])('an error that a start has written to %s is shown, and one from an earlier start is not', async (name, redirect) => {
+  const { folder, server } = await unit({ listens: false })
+  writeFiles(folder, { 'conf/zoo.cfg': '', [`logs/${name}`]: 'java.io.IOException: earlier\n' })
+  const restart = (start: string) =>
+    shellWith({ systemctl: `[ "$1" != start ] || { ${start}; exit 1; }`, journalctl: ':' })(
+      restartAround({ ...server, config: join(folder, 'conf/zoo.cfg') }, ''),
+    ).said
 
-  expect(restart()).not.toContain('earlier')
-  const file = join(folder, 'logs/zookeeper-zk-server-zk1.out')
-  // Dated ahead, since the start that would write it is simulated.
-  expect(restart(`echo Error: now >${file}; touch -d tomorrow ${file}`)).toContain('\nError: now\n')
+  expect(restart(':')).not.toContain('earlier')
+  expect(restart(`echo Error: now ${redirect}${folder}/logs/${name}`)).toContain('zk.service\nError: now\nzk.service')
 })
 
 test('a file that the start script could not open is shown as the cause', async () => {
