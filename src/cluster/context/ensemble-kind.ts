@@ -15,6 +15,7 @@ import {
 import { lacksPeers } from '../ensemble/member-faults.ts'
 import { getServerManager, inspectMember } from '../ensemble/server.ts'
 import type { ServerManager } from '../ensemble/server-manager.ts'
+import type { LoggingServer } from '../host/log-files.ts'
 import { suggestMovingData } from '../host/next-boot.ts'
 import { buildMemberServiceLayout } from '../host/service-layout.ts'
 import { createTunnelledClientPort } from './client-port.ts'
@@ -40,6 +41,17 @@ export function getEnsembleMember(ctx: ContextWithClusterFile, node: NodeName): 
 
 export const getManagerOfMember = (ctx: ContextWithClusterFile, node: NodeName): ServerManager =>
   getServerManager(getEnsembleMember(ctx, node))
+
+/** Returns undefined for a member in a container, whose log the runtime keeps. Log in first. */
+export function findLoggingServer(
+  { setupAtLogin }: Pick<ContextWithClusterFile, 'setupAtLogin'>,
+  member: EnsembleMember | undefined,
+): LoggingServer | undefined {
+  if (!member || member.container) return undefined
+
+  const config = setupAtLogin?.get(member.name)?.config ?? member.config ?? ''
+  return { user: member.runAs, unit: member.unit, config }
+}
 
 /** Returns those of the members to which a plan must give a unit. */
 export const listMembersWithoutUnit = (ctx: ContextWithClusterFile, nodes: readonly NodeName[]): readonly NodeName[] =>

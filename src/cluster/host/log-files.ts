@@ -5,8 +5,6 @@ import { readScript, withVariables } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { addTimesToLines, hasStamp, type TimedLine } from '../../formats/java/log-lines.ts'
-import type { EnsembleMember } from '../config/schema.ts'
-import type { ClusterContext } from '../context/cluster-context.ts'
 import { fatalErrorPattern } from './log-patterns.ts'
 
 /** A server that runs on its host, and not in a container. */
@@ -53,19 +51,6 @@ const maxOutputFactor = 6
 /** Returns the script for the server's user. Its first lines describe its arguments. */
 export const buildReadLogFilesScript = ({ unit = '', config }: LoggingServer): string =>
   withVariables(readLogFilesScript, { unit, config, errorPattern: fatalErrorPattern })
-
-/** Returns undefined for a member in a container, whose log the runtime keeps. Log in first. */
-export function findLoggingServer(
-  { setupAtLogin }: Pick<ClusterContext, 'setupAtLogin'>,
-  member: EnsembleMember | undefined,
-): LoggingServer | undefined {
-  if (!member || member.container) return undefined
-  return {
-    user: member.runAs,
-    unit: member.unit,
-    config: setupAtLogin?.get(member.name)?.config ?? member.config ?? '',
-  }
-}
 
 /** @throws NodeError, OperationError */
 export async function readServerLogFiles(

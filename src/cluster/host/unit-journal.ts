@@ -78,8 +78,8 @@ export function parseUnitJournal(
   const errorLine = findKnownFault(recentLogLines) ?? recentLogLines.findLast(isErrorLine)
   const fails = listRelevantFailures(startAttempts, uptimeSeconds)
   const last = fails.at(-1)
-  // The next start may have emptied the file with the last words. In a loop, it fails in the same way.
-  const repeatedError = fileLines.length > 0 && fails.length > 1 ? quoteFatalError(recentLogLines) : undefined
+  // The next start may have emptied the file with the last words, and be failing in the same way.
+  const repeatedError = fileLines.length > 0 ? quoteFatalError(recentLogLines) : undefined
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (fails[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
     recentError: errorLine && toQuote(withRootException(errorLine, recentLogLines)),

@@ -8,14 +8,14 @@ import { fetchLastTaskFailures, type TaskFailure } from '../../clients/marathon/
 import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
+import { findEnsembleMember, findLoggingServer } from '../../cluster/context/ensemble-kind.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { hasAutopurge } from '../../cluster/ensemble/setting-risks.ts'
 import type { LogFilesOrError } from '../../cluster/host/log-file-diagnostics.ts'
-import { findLoggingServer, readServerLogFiles } from '../../cluster/host/log-files.ts'
+import { readServerLogFiles } from '../../cluster/host/log-files.ts'
 import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import { toQuote } from '../../cluster/host/unit-journal.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
@@ -67,9 +67,10 @@ async function readLogFilesIfFailing(
   const [server] = parseNodeDiagnostics(diagnosticsOutput, String).units
   if (!server || (server.closedPort === undefined && !server.exit)) return undefined
 
-  const { exit, state, seconds = 0, log } = server
+  const { exit, state, seconds = 0, log, closedPort } = server
   const isStartedAgain = state === 'restarting' || (state === 'running' && seconds < maxLoopSeconds)
-  const isLoopingSilently = isStartedAgain && (exit?.exitCount ?? 0) > 1 && log === undefined
+  const mayFailAgain = exit !== undefined && (exit.exitCount > 1 || closedPort !== undefined)
+  const isLoopingSilently = isStartedAgain && mayFailAgain && log === undefined
   return readMemberLogFiles(ctx, node, isLoopingSilently ? maxWaitForErrorSeconds : 0)
 }
 

@@ -8,14 +8,9 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findLoggingServer } from '../../cluster/context/ensemble-kind.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
-import {
-  findLoggingServer,
-  type LogFile,
-  type LoggingServer,
-  mergeLogFiles,
-  readServerLogFiles,
-} from '../../cluster/host/log-files.ts'
+import { type LogFile, type LoggingServer, mergeLogFiles, readServerLogFiles } from '../../cluster/host/log-files.ts'
 import {
   maxJournalEntriesPerRead,
   parseJournalctlSinceFlag,
