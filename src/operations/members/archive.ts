@@ -1,5 +1,6 @@
 // Gets a release of ZooKeeper onto the control host, and checks what is in it. Writes nothing.
 import { createHash } from 'node:crypto'
+import { normalize } from 'node:path/posix'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { errorMessage, OperationError, refusedError } from '../../base/errors.ts'
@@ -90,6 +91,17 @@ export async function findArchiveProblem(archiveBytes: Buffer, wantedVersion: st
   return jarVersions.size === 1 && jarVersions.has(wantedVersion)
     ? undefined
     : `it holds ${[...jarVersions].join(' and ')}, not ${wantedVersion}`
+}
+
+/** Returns the names of the jars in the `lib` of an archive that `loadArchive` has checked. */
+export async function listArchiveJars(archiveBytes: Buffer): Promise<readonly string[]> {
+  const jarNames: string[] = []
+  for await (const tarEntry of readTarEntries(Readable.from([archiveBytes]).pipe(createGunzip()))) {
+    tarEntry.resume()
+    const [, jarName] = /^[^/]+\/lib\/([^/]+\.jar)$/.exec(normalize(tarEntry.header.name)) ?? []
+    if (jarName) jarNames.push(jarName)
+  }
+  return jarNames
 }
 
 async function download({ file: clusterFile }: ContextWithClusterFile, startUrl: URL): Promise<Buffer> {

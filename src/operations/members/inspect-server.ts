@@ -32,7 +32,8 @@ export function readClassPath(
   const jarOrLibGlob = zookeeperJarEntry ?? libGlob
   if (jarOrLibGlob === undefined) return undefined
   const home = dirname(resolve(cwd, jarOrLibGlob)).replace(/\/lib$/, '')
-  if (jarOrLibGlob.includes('/bin/../')) return { home, madeBy: 'script' }
+  // Kafka's script names its jars as bin/../libs/….
+  if (/\/bin\/\.\.\/(lib\/)?[^/]+$/.test(jarOrLibGlob)) return { home, madeBy: 'script' }
   return { home, madeBy: libGlob !== undefined && resolve(cwd, libGlob) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
@@ -80,6 +81,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   if (zookeeperVersion === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
   const lacksLogback = getOutputValues('logback').length > 0 && !hostSetup.properties?.has('logback.configurationFile')
   const sockets = parseListeningSockets(output)
+  const isMadeByOtherScript = classPathFacts?.madeBy === 'script' && getOutputValues('start-script').length > 0
   return {
     node,
     version: zookeeperVersion,
@@ -99,6 +101,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
     foldersWithoutLogback: lacksLogback ? getOutputValues('searched') : undefined,
     installation: classPathFacts && {
       ...classPathFacts,
+      ...(isMadeByOtherScript && { madeBy: 'hand' }),
       realHome: getOutputValues('real')[0] ?? classPathFacts.home,
       isSymlink: getOutputValues('link').length > 0,
       ownJars: getOutputValues('own-jar'),

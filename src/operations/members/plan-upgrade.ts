@@ -20,10 +20,11 @@ import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { alsoInReport, changeNote, getNoteText, type Note, toPlanNotes, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { getReleaseFolderName, loadArchive } from './archive.ts'
+import { getReleaseFolderName, listArchiveJars, loadArchive } from './archive.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
 import { type InspectedServer, inspectServer } from './inspect-server.ts'
 import { describeRoles, sortMembersByRole } from './order.ts'
+import { describeOwnJars } from './own-jars.ts'
 import { addMemberTimeEstimate, assessInstallCommand, getRolloutOptions } from './plan-restart.ts'
 import { describeLeftOutTrials } from './trial/gates.ts'
 import { checkVersionStep, knownBugRisk } from './upgrade-path.ts'
@@ -72,12 +73,12 @@ async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest
   const nodesToUpgrade = serversToUpgrade.map(({ node }) => node)
   const rolloutOptions = await getRolloutOptions(ctx, nodesToUpgrade)
   const memberUpgrades = serversToUpgrade.map(server => {
-    assertStartFindsNewJars(ctx, server)
     const { settingLines, needsLogback } = findVersionStepNeeds(server, to)
     const installMethod =
       'archive' in upgradeRequest
         ? { archive: upgradeRequest.archive, programs: planProgramSwitch(server, to) }
         : { command: upgradeRequest.command, timeLimit: upgradeRequest.timeLimit }
+    assertStartFindsNewJars(ctx, server)
     return {
       node: server.node,
       fromVersion: server.version,
@@ -86,7 +87,9 @@ async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest
       installMethod,
     }
   })
-  await ('archive' in upgradeRequest ? loadArchive(ctx, upgradeRequest.archive, to) : readInstallSecrets(ctx.file))
+  const archiveJars =
+    'archive' in upgradeRequest ? await listArchiveJars(await loadArchive(ctx, upgradeRequest.archive, to)) : []
+  if (!('archive' in upgradeRequest)) await readInstallSecrets(ctx.file)
   const command = 'archive' in upgradeRequest ? undefined : await assessInstallCommand(ctx, nodesToUpgrade)
   const upToDateNodes = inspectedServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
@@ -114,7 +117,9 @@ async function gatherOptions(ctx: ClusterContext, upgradeRequest: UpgradeRequest
         `Not touched, because on ${to} already: ${formatFullList(upToDateNodes)}.`,
       ...mergeByMember(serversToUpgrade, server => [
         ...findVersionStepNeeds(server, to).notes,
-        ...('archive' in upgradeRequest ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
+        ...('archive' in upgradeRequest
+          ? describeArchiveUpgrade(server, to, archiveJars)
+          : describeCommandUpgrade(ctx, server)),
       ]),
       ...(command?.notes ?? []),
       ...(await describeLeftOutTrials(ctx, nodesToUpgrade)),
@@ -165,14 +170,13 @@ function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: Ins
   )
 }
 
-function describeArchiveUpgrade(server: InspectedServer, to: string): readonly Note[] {
+function describeArchiveUpgrade(server: InspectedServer, to: string, archiveJars: readonly string[]): readonly Note[] {
   const { home, isLink, from } = planProgramSwitch(server, to)
-  const operatorJars = server.installation?.ownJars ?? []
   return omitFalse<Note>(
     changeNote(
       `The folders bin, lib and docs in ${home} are replaced, so edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
     ),
-    operatorJars.length > 0 && `Your jars are kept: ${operatorJars.join(', ')}.`,
+    ...describeOwnJars(server.installation?.ownJars ?? [], archiveJars),
     isLink &&
       `All else in ${from.folder}, such as conf, moves to the new folder. The old paths keep working as symbolic links.`,
     wayBackNote(`\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`),

@@ -11,7 +11,10 @@ find "$dataDir/version-2/" -maxdepth 1 -name 'snapshot.*' -size +0 -printf 'snap
 [ -n "$home" ] || exit 0
 echo "real $(readlink -f "$home")"
 [ ! -L "$home" ] || echo link yes
-for path in "$home"/lib/*; do ! isThere "$path" || ! isOwnJar "${path##*/}" || echo "own-jar ${path##*/}"; done
+[ -e "$home/bin/zkServer.sh" ] || echo start-script missing
+for path in "$home"/lib/*; do
+  if isThere "$path" && isOwnJar "$home" "${path##*/}"; then echo "own-jar ${path##*/}"; fi
+done
 for path; do
   [ ! "$path" -ef "$configFolder" ] && [ ! -e "$path/logback.xml" ] || exit 0
   [ ! -d "$path" ] || echo "searched $path"

@@ -36,7 +36,7 @@ import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { formatShortPlan, formatVerbosePlan } from '../../plan/plan-text.ts'
-import { archiveOf } from './archives.ts'
+import { archiveOf, topOf } from './archives.ts'
 
 const planMemberRestart = asCommand(planMemberRestartAlone)
 const planEnsembleUpgrade = asCommand(planEnsembleUpgradeAlone)
@@ -531,6 +531,25 @@ describe('an upgrade', () => {
 
     expect(await report('3.9.5')).toMatch(/Apache's 3.9.5 lets any client .* at least 3.9.7/)
     expect(await report('3.9.7')).not.toContain("Apache's")
+  })
+
+  test('does not promise to keep a jar that the archive has too', async () => {
+    const { source: archive, sha512 } = await archiveOf('3.9.5', [{ name: `${topOf('3.9.5')}/lib/agent-2.0.jar` }])
+
+    const plan = await planEnsembleUpgrade(ensemble().ctx, { to: '3.9.5', archive, sha512 }, 'ann')
+
+    expect(formatVerbosePlan(plan)).not.toContain('Your jars are kept')
+    expect(formatVerbosePlan(plan)).toContain('The archive has its own version')
+  })
+
+  test('is refused at once if another script than zkServer.sh has made the class path', async () => {
+    const { ctx, host } = ensemble()
+    host(2).snapshots += 'start-script missing\n'
+
+    const error = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann').catch((thrown: unknown) => thrown)
+
+    expect(error).toMatchObject({ message: expect.stringContaining('is not made by bin/zkServer.sh') })
+    expect(error).toMatchObject({ next: [expect.stringContaining('--install-command')] })
   })
 
   test('copies its backup to the other stores', async () => {

@@ -94,6 +94,8 @@ function expectWhole(home: string, version: string) {
   for (const name of programsOf(version)) expect(readFileSync(join(home, name), 'utf8')).toBe(version)
   for (const [name, text] of Object.entries(kept)) expect(readFileSync(join(home, name), 'utf8')).toBe(text)
   expect(readdirSync(join(home, 'lib')).toSorted()).toEqual([
+    // 3.8.6 was there first, and no upgrade has unpacked it.
+    ...(version === '3.8.6' ? [] : ['.dcosctl-jars']),
     `slf4j-api-${version}.jar`,
     `zookeeper-${version}.jar`,
     'zookeeper-auth-1.0.jar',

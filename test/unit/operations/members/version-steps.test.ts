@@ -148,6 +148,8 @@ test.each([
   ['conf:lib/*', { home: '/srv/zk', madeBy: 'wildcard' }],
   ['/opt/zk/zookeeper-3.4.14.jar:/opt/zk/lib/*', { home: '/opt/zk', madeBy: 'wildcard' }],
   ['/opt/zk/lib/zookeeper-3.8.6.jar:/opt/zk/lib/slf4j-api-2.0.13.jar', { home: '/opt/zk', madeBy: 'hand' }],
+  ['/opt/kafka/bin/../libs/zookeeper-3.8.6.jar', { home: '/opt/kafka/libs', madeBy: 'hand' }],
+  ['/opt/zk/bin/../share/zookeeper/zookeeper-3.8.6.jar', { home: '/opt/zk/share/zookeeper', madeBy: 'hand' }],
   ['/etc/zookeeper/conf:/usr/share/java/zookeeper.jar', undefined],
 ])('the class path %s', (classPath, expected) => {
   expect(readClassPath({ argv: ['java', '-cp', classPath, 'Main'], cwd: '/srv/zk' })).toEqual(expected)

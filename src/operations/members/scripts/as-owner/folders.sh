@@ -22,7 +22,7 @@ setState() { echo "$1" >"$state.new"; sync; mv -f "$state.new" "$state"; }
 forOwnFiles() {
   for path in "$home"/lib/* "$home"/lib/.[!.]* "$home"/bin/* "$home"/bin/.[!.]*; do
     name=${path#"$home"/}
-    if isOwnFile "$name" && isThere "$path" && ! isThere "$new/$name"; then "$1"; fi
+    if isOwnFile "$home" "$new" "$name" && isThere "$path" && ! isThere "$new/$name"; then "$1"; fi
   done
 }
 refuseUnreadable() {
