@@ -72,10 +72,10 @@ export const apiCopyMutations: readonly Mutation[] = [
   {
     name: 'api-copy/refused-read',
     rule: 'The znodes of a refused multiRead are read again.',
-    file: 'src/clients/zookeeper/batch/read-queue.ts',
-    find: 'this.#send(batch)',
+    file: 'src/clients/zookeeper/batch/multi-read.ts',
+    find: 'if (error === zookeeperErrorCodes.badArguments) return onTooLarge()',
     replace: '',
     tests: testsOfLimits,
-    testTitle: 'if the busy znodes come to rest',
+    testTitle: 'a restore compares',
   },
 ]
