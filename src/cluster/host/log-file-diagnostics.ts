@@ -3,8 +3,7 @@
 import { formatUtcMinute } from '../../base/text/format.ts'
 import type { TimedLine } from '../../formats/java/log-lines.ts'
 import { type LogFile, mergeLogFiles, type ServerLogFiles } from './log-files.ts'
-import { isErrorLine } from './log-patterns.ts'
-import { exitWindowSeconds, type ProcessLine, quoteLastWords } from './unit-journal.ts'
+import { exitWindowSeconds, type ProcessLine, quoteFatalError } from './unit-journal.ts'
 
 /** The files, or why they can't be read. */
 export type LogFilesOrError = ServerLogFiles | { readonly error: string }
@@ -52,7 +51,7 @@ export function explainMissingLastWords(logFiles: LogFilesOrError, isStartedAgai
 
   const [newest] = logFiles.files
   if (newest) return `Its log, ${newest.path}, has nothing of that start.`
-  return 'dcosctl finds no log of it, in the journal or in a file.'
+  return 'dcosctl finds no log file of it.'
 }
 
 interface EndOfLog {
@@ -84,8 +83,8 @@ export function describeEndOfLog(
   )
   const lastLines = redact(lastMessages.map(({ text }) => text).join('\n')).split('\n')
   const ending = `Its log, ${logFiles.files[0]?.path}, ends at ${formatUtcMinute(endMs)}`
-  const excerpt = lastLines.some(isErrorLine) ? quoteLastWords(lastLines) : undefined
-  if (excerpt === undefined) return { logNote: `${ending} without an error.` }
+  const excerpt = quoteFatalError(lastLines)
+  if (excerpt === undefined) return { logNote: `${ending} without a fatal error.` }
 
   const isRecent = logFiles.nowMs - endMs < exitWindowSeconds * 1000
   return { logNote: `${ending} with: "${excerpt}".`, ...(isRecent && { log: excerpt }) }

@@ -197,7 +197,8 @@ export function quoteLastWords(processLogLines: readonly string[]): string | und
   return toQuote(errorLine === undefined ? messages.slice(-3) : withRootException(errorLine, messages)) || undefined
 }
 
-function quoteFatalError(logLines: readonly string[]): string | undefined {
+/** Unlike `quoteLastWords`, it passes over warnings, such as those about a peer that is down. */
+export function quoteFatalError(logLines: readonly string[]): string | undefined {
   const messages = logLines.filter(line => !traceLinePattern.test(line))
   const isFatal = (line: string): boolean => new RegExp(fatalErrorPattern).test(line) && isErrorLine(line)
   const errorLine = findKnownFault(messages) ?? messages.findLast(isFatal)

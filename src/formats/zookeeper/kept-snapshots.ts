@@ -11,8 +11,10 @@ import { DamagedFileError, type DamageNote, formatDamageNotes } from './damage.t
 import type { ZookeeperDataFiles } from './data-files.ts'
 import { readTransactionLogsUntilGap } from './follow-logs.ts'
 
-/** `refusal` says why no file may be deleted. */
-type KeptSnapshots = { readonly oldest: SnapshotFileInfo } | { readonly refusal: string }
+/** With a `refusal`, no file may be deleted. There is no `oldest` if no snapshot decodes. */
+export type KeptSnapshots =
+  | { readonly oldest: SnapshotFileInfo; readonly refusal?: never }
+  | { readonly oldest?: SnapshotFileInfo; readonly refusal: string }
 
 /** Returns the oldest of the newest `count` snapshots that decode, if the logs lead from it to their end. */
 export async function chooseKeptSnapshots(files: ZookeeperDataFiles, count: number): Promise<KeptSnapshots> {
@@ -30,7 +32,7 @@ export async function chooseKeptSnapshots(files: ZookeeperDataFiles, count: numb
   let gap = await findGap(files, oldest, logs)
   // A record that the server writes just while it is read looks damaged.
   if (gap && gap.file === logs.at(-1)?.file) gap = await findGap(files, oldest, logs)
-  if (gap) return { refusal: `its logs have a gap after ${oldest.file} (${formatDamageNotes([gap])})` }
+  if (gap) return { oldest, refusal: `its logs have a gap after ${oldest.file} (${formatDamageNotes([gap])})` }
 
   return { oldest }
 }

@@ -1,5 +1,6 @@
 // Measures the disks of an ensemble's member, and finds the old snapshots and logs on them.
 
+import { errorMessage } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -33,7 +34,9 @@ export async function measureMemberDisks(ctx: ClusterContext, node: NodeName): P
   })
   const measured = { ...parseNodeDisks(output), hasFullDisk: /^full$/m.test(output) }
 
-  const oldFiles = await findOldMemberFiles(member)
+  const oldFiles = await findOldMemberFiles(member).catch((error: unknown) => ({
+    refusal: `its files can't be read: ${errorMessage(error).replace(/\.$/, '')}`,
+  }))
   if ('refusal' in oldFiles) return { ...measured, refusal: oldFiles.refusal }
   if (oldFiles.items.length === 0) return measured
 

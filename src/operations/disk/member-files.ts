@@ -6,7 +6,7 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { getDataFolderVariables } from '../../cluster/discovery/zookeeper-server.ts'
 import { printLogWithoutPaddingScript } from '../../formats/zookeeper/hot-copy.ts'
-import { chooseKeptSnapshots } from '../../formats/zookeeper/kept-snapshots.ts'
+import { chooseKeptSnapshots, type KeptSnapshots } from '../../formats/zookeeper/kept-snapshots.ts'
 import type { DeletableDiskItem } from '../../plan/actions/node.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 
@@ -28,21 +28,20 @@ export interface MemberData {
   readonly server: ZookeeperServerSettings
 }
 
-/** The oldest snapshot that stays. It and the logs after it have been decoded. */
-interface OldestKeptSnapshot {
-  readonly name: string
-  readonly identity: string
-  readonly zxidHex: string
-}
-
 /** `refusal` says why nothing may be deleted on the member. */
 type OldFiles = { readonly items: readonly DeletableDiskItem[] } | { readonly refusal: string }
 
 export async function findOldMemberFiles(member: MemberData): Promise<OldFiles> {
-  const oldestKept = await verifyKeptFiles(member, await listMemberFiles(member))
-  if ('refusal' in oldestKept) return oldestKept
+  const files = await listMemberFiles(member)
+  // ZooKeeper 3.4 writes its first snapshot late.
+  if (files.length <= 1) return { items: [] }
 
-  return { items: await listMemberFiles(member, oldestKept.zxidHex) }
+  const { oldest, refusal } = await verifyKeptFiles(member, files)
+  const items = oldest && (await listMemberFiles(member, oldest.zxid.toString(16)))
+  // A gap is no trouble while nothing is old. A new member has one, where the leader has sent it the whole tree.
+  if (refusal !== undefined && items?.length !== 0) return { refusal }
+
+  return { items: items ?? [] }
 }
 
 /** Returns those of the files that still exist. */
@@ -60,8 +59,8 @@ export async function keepExistingMemberFiles(
  */
 export async function deleteOldMemberFiles(member: MemberData, planned: readonly DeletableDiskItem[]): Promise<void> {
   const files = await listMemberFiles(member)
-  const oldestKept = await verifyKeptFiles(member, files)
-  if ('refusal' in oldestKept) throw new OperationError(`nothing was deleted, because ${oldestKept.refusal}`)
+  const kept = await verifyKeptFiles(member, files)
+  if (kept.refusal !== undefined) throw new OperationError(`nothing was deleted, because ${kept.refusal}`)
 
   const existingNames = new Set(files.map(({ name }) => name))
   const lines = planned
@@ -71,28 +70,19 @@ export async function deleteOldMemberFiles(member: MemberData, planned: readonly
     runAs: member.server,
     variables: {
       ...getDataFolderVariables(member.server),
-      keptName: oldestKept.name,
-      keptIdentity: oldestKept.identity,
-      oldestKept: oldestKept.zxidHex,
+      keptName: kept.oldest.file,
+      // As it was before the snapshot was decoded.
+      keptIdentity: files.find(({ name }) => name === kept.oldest.file)?.identity ?? '',
+      oldestKept: kept.oldest.zxid.toString(16),
     },
     stdin: Buffer.from(lines.join('')),
     timeoutMs,
   })
 }
 
-async function verifyKeptFiles(
-  member: MemberData,
-  files: readonly DeletableDiskItem[],
-): Promise<OldestKeptSnapshot | { readonly refusal: string }> {
+function verifyKeptFiles(member: MemberData, files: readonly DeletableDiskItem[]): Promise<KeptSnapshots> {
   const names = files.map(({ name }) => name)
-  const choice = await chooseKeptSnapshots(
-    { names, open: name => readMemberFile(member, name) },
-    keptMemberSnapshotCount,
-  )
-  if ('refusal' in choice) return choice
-
-  const { file: name, zxid } = choice.oldest
-  return { name, identity: files[names.indexOf(name)]?.identity ?? '', zxidHex: zxid.toString(16) }
+  return chooseKeptSnapshots({ names, open: name => readMemberFile(member, name) }, keptMemberSnapshotCount)
 }
 
 /** The owner of the files can make the script print anything, so only lines of this shape count. */

@@ -193,7 +193,7 @@ describe('a diagnosis', () => {
 
   test.each([
     ['has nothing of that start', [[100, fullDisk]] as const],
-    ['finds no log of it', undefined],
+    ['finds no log file of it', undefined],
   ])('never quotes the start script, but says that it %s', (note, written) => {
     expect(diagnose('failed', failedStart(4900), written)).toEqual({ logNote: expect.stringContaining(note) })
   })
@@ -218,6 +218,6 @@ describe('a diagnosis', () => {
           [4990, 'INFO serving'],
         ],
       ),
-    ).toEqual({ logNote: expect.stringContaining('without an error') })
+    ).toEqual({ logNote: expect.stringContaining('without a fatal error') })
   })
 })

@@ -108,6 +108,27 @@ test.each(faults)('nothing is deleted if, after the plan, %s', async (reason, ca
   expect(member.list()).toBe(before)
 })
 
+test('a new member, to which the leader has sent the whole tree, is not reported while nothing on it is old', async () => {
+  const member = new MemberWithFiles()
+  for (const name of member
+    .list()
+    .split(' ')
+    .filter(name => !/\.6/.test(name)))
+    rmSync(member.path(name))
+  member.write('snapshot.0', buildEmptySnapshot())
+
+  expect((await measure(member)).nodes).toEqual([expect.not.objectContaining({ refusal: expect.anything() })])
+})
+
+test('a member whose files are gone still has its disks shown', async () => {
+  const member = new MemberWithFiles()
+  rmSync(member.path(''), { recursive: true })
+
+  expect((await measure(member)).nodes).toMatchObject([
+    { disks: [{ mount: '/' }], refusal: expect.stringContaining("can't be read") },
+  ])
+})
+
 test('what has become old since the plan stays', async () => {
   const member = new MemberWithFiles()
   const planned = await plan(member)
