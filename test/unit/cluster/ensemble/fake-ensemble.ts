@@ -166,7 +166,7 @@ function answer(
     return { ...prints(''), exit: ['leader', 'hidden'].includes(mode) ? 0 : 1 }
   if (script.includes('PrivateTmp')) return prints(`${unitProperties}\npath=/data\n`)
   if (script.includes('readlink -m')) return prints('0\n')
-  if (!script.includes('head -c')) return prints('')
+  if (!script.includes('head -c') || args.length === 0) return prints('')
   return files[path] === undefined
     ? { exit: 2, stdout: '', stderr: `sh: 1: cannot open ${path}: No such file\n` }
     : prints(files[path])
