@@ -25,6 +25,7 @@ import {
   buildCommonMemberPlanFields,
   editClusterFileStep,
   type InstallCommand,
+  keepsReleaseGate,
   type MemberRolloutOptions,
   trialStage,
 } from './member-by-member.ts'
@@ -177,6 +178,7 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
     // The machine that had its id must not vote beside it.
     ...omitFalse(findStillDeadGate(node, options) ?? false),
     listsGate(nodes, listListsDuring(move), options),
+    keepsReleaseGate(node, options),
     canElectGate(nodes, list, options),
     gate(
       'can-stop',

@@ -35,6 +35,8 @@ import { describeRollout, rollout } from './rollout.ts'
 
 interface MemberMaintenanceOptions extends MemberRolloutOptions {
   readonly members: readonly NodeName[]
+  /** The version of ZooKeeper that each tells now. */
+  readonly versionByNode: ReadonlyMap<NodeName, string | undefined>
   readonly allMembers: readonly NodeName[]
   /** The members on whose hosts a Kafka broker runs. */
   readonly brokerHosts: readonly NodeName[]
@@ -109,8 +111,19 @@ function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMainten
   }
   return [
     ...partGroups.flat(),
+    ...notDowngradedGates(node, options),
     ...(hasKnownBroker ? [buildKafkaGate('kafka-back')] : []),
     hostChangesGate(node, work, timeouts.cluster),
+  ]
+}
+
+/** The command or the boot may itself run configuration management, which no gate before the stop can see. */
+function notDowngradedGates(node: NodeName, options: MemberMaintenanceOptions): readonly Gate<Check>[] {
+  const version = options.nextReleases?.acceptedByNode.get(node) ?? options.versionByNode.get(node)
+  if (version === undefined) return []
+  const timing = { ...options.timeouts.cluster, steady: 0 }
+  return [
+    gate('not-older', `${node} has no older ZooKeeper than planned`, { ask: 'not-downgraded', node, version }, timing),
   ]
 }
 

@@ -19,12 +19,21 @@ import { describeRollout, type RolloutSettings, rollout } from './rollout.ts'
 /** The risk of stopping a server without which there is no quorum. */
 export const outageRisk = 'outage'
 
+/** The risk of a restart that brings an older release of ZooKeeper, or one of another line. */
+export const otherReleaseRisk = 'other-release'
+
 export interface MemberRolloutOptions {
   readonly hooks: RolloutSettings['hooks']
   readonly cluster: DcosPlan['cluster']
   readonly noUnitNodes: readonly NodeName[]
   readonly timeouts: GateTimeouts
   readonly risks?: readonly Risk[]
+  /** What the plan has found about the releases with which its members start again. */
+  readonly nextReleases?: {
+    readonly notes: readonly Note[]
+    /** The releases that the notes ask an acceptance for. */
+    readonly acceptedByNode: ReadonlyMap<NodeName, string | undefined>
+  }
   /** The zxid of the only server, if it serves. */
   readonly standaloneZxid?: string | undefined
   /** Set for a restart or rollback, which must also work with members down: those that don't serve now. */
@@ -82,6 +91,17 @@ export const trialStartGate = (memberTrials: readonly MemberTrial[], zookeeperVe
 export const trialStage = (trials: readonly MemberTrial[], trialVersion?: string): Stage<Action, Check> =>
   stage('start', 'Start a trial copy of each member', trials.length > 0 ? [trialStartGate(trials, trialVersion)] : [])
 
+/** Configuration management may put a link back at any time, so this is asked before each stop. */
+export function keepsReleaseGate(node: NodeName, { nextReleases, timeouts }: MemberRolloutOptions): Gate<Check> {
+  const accepted = nextReleases?.acceptedByNode.get(node)
+  return gate(
+    'release',
+    `${node} would start with the release of the plan`,
+    { ask: 'keeps-release', node, ...(accepted !== undefined && { accepted }) },
+    { ...timeouts.cluster, steady: 0 },
+  )
+}
+
 /** What the operator's command needs in a step. */
 export interface InstallCommand {
   readonly command: string
@@ -116,14 +136,16 @@ export function buildMemberParts(
     mustStaySame = false,
     postParts = [],
   }: MemberWork,
-  { timeouts, risks, standaloneZxid: zxidBefore, downState: alreadyDown }: MemberRolloutOptions,
+  options: MemberRolloutOptions,
   rolloutMemberCount: number,
 ): Parts {
+  const { timeouts, risks, standaloneZxid: zxidBefore, downState: alreadyDown } = options
   const noWait = { ...timeouts.cluster, within: 0 }
   const compareTitle = mustStaySame ? `${node} is the same server as before` : `${node} is compared with what it was`
   return [
     ...preParts,
     ...gates,
+    ...(restart && expectedVersion === undefined ? [keepsReleaseGate(node, options)] : []),
     gate(
       'can-lead',
       'Every member would survive an election',
@@ -197,6 +219,7 @@ export const buildCommonMemberPlanFields = ({ cluster }: MemberRolloutOptions) =
 export const buildMemberRolloutNotes = ({
   noUnitNodes,
   risks = [],
+  nextReleases,
   downState,
 }: MemberRolloutOptions): readonly Note[] =>
   omitFalse<Note>(
@@ -208,6 +231,7 @@ export const buildMemberRolloutNotes = ({
             'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
           ),
     ...risks.map(riskNote),
+    ...(nextReleases?.notes ?? []),
     noUnitNodes.length > 0 &&
       `ZooKeeper on ${formatFullList(noUnitNodes)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )
@@ -231,7 +255,7 @@ export function buildMemberRestartPlan(
 ): DcosPlan {
   // Trials must not delay the start of a member that is down. So each other member is then tried just before it stops.
   const downMemberNames = memberNames.filter(node => options.downState?.downNodes.includes(node))
-  // Any version will do: the restart may be what puts other programs to use.
+  // No version is expected: the restart may be what puts other programs to use.
   const workPerMember = memberNames.map(node => ({
     node,
     gates: downMemberNames.length > 0 && !downMemberNames.includes(node) ? [trialStartGate([{ node }])] : [],

@@ -76,6 +76,7 @@ export function buildEnsembleUpgradePlan(
         ...options.notes,
         ...options.warnings.map(alsoInReport),
         ...(members.some(({ zooCfgLines }) => zooCfgLines.length > 0) ? [configManagementNote] : []),
+        remindOfVersion(to),
         ...buildMemberRolloutNotes(options),
       ]),
       stages: nonEmptyStages(
@@ -92,11 +93,27 @@ export function buildEnsembleUpgradePlan(
             options,
           ),
         ]),
-        stage('after', 'Check the ensemble', [membersServeGate(allMembers, timeouts, to)]),
+        stage('after', 'Check the ensemble', [membersServeGate(allMembers, timeouts, to), upgradeLastsGate(options)]),
       ),
     },
   )
 }
+
+const remindOfVersion = (version: string): Note =>
+  alsoInReport(
+    changeNote(
+      `If Ansible or Puppet installs ZooKeeper, change the version there to ${version}. Otherwise its next run undoes this.`,
+    ),
+  )
+
+/** Configuration management may put the old release back while the run lasts, or while it is paused. */
+const upgradeLastsGate = ({ allMembers, to, timeouts }: EnsembleUpgradeOptions, onlyReports = false): Gate<Check> =>
+  gate(
+    'lasts',
+    `Members with ${to} would start with it again`,
+    { ask: 'upgrade-lasts', members: allMembers, version: to, ...(onlyReports && { onlyReports }) },
+    { ...timeouts.cluster, steady: 0 },
+  )
 
 /** The operator's command is never tried: the trial then has today's programs. A rehearsal has unpacked no archive. */
 const upgradeTrialStage = ({ members, to }: EnsembleUpgradeOptions, isRehearsal: boolean): Stage<Action, Check> =>
@@ -118,7 +135,12 @@ export const buildNothingToUpgradePlan = (options: EnsembleUpgradeOptions): Dcos
   onFailure: 'end',
   title: `Check ${options.cluster.name}, whose members all run ${options.to} already`,
   notes: options.warnings.map(alsoInReport),
-  stages: [stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, options.timeouts, options.to)])],
+  stages: [
+    stage('after', 'Check the ensemble', [
+      membersServeGate(options.allMembers, options.timeouts, options.to),
+      upgradeLastsGate(options, true),
+    ]),
+  ],
 })
 
 const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): string =>
@@ -160,8 +182,9 @@ const atOnce = (
 
 function upgradeWork(
   { node, fromVersion, zooCfgLines, needsLogback: logback, installMethod }: MemberUpgrade,
-  { to, timeouts }: EnsembleUpgradeOptions,
+  options: EnsembleUpgradeOptions,
 ): MemberWork {
+  const { to, timeouts } = options
   const settingsStep = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines: zooCfgLines, logback })
   const upgradeAction: Action =
     'programs' in installMethod
@@ -175,6 +198,7 @@ function upgradeWork(
     node,
     expectedVersion: to,
     preParts: zooCfgLines.length > 0 || logback ? [settingsStep] : [],
+    gates: [upgradeLastsGate(options)],
     restart: step('upgrade', `Upgrade ${node}`, upgradeAction),
     mustStaySame: true,
     postParts: zooCfgLines.includes(trustEmptySnapshotLine) ? dropTrustSettingSteps : [],
@@ -269,6 +293,7 @@ export function buildEnsembleRollbackPlan(
         changeNote(`This undoes the upgrade of run ${runName}.`),
         ...notes,
         ...warnings.map(alsoInReport),
+        ...(rollbackVersion === undefined ? [] : [remindOfVersion(rollbackVersion)]),
         ...buildMemberRolloutNotes(options),
       ]),
       stages: nonEmptyStages(

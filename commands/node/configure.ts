@@ -33,8 +33,8 @@ ${runExitCodesHelp}`
     unset: Flags.string({ description: 'remove a key (can be repeated)', helpValue: 'KEY', ...repeatable }),
     reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     accept: Flags.string({
-      description: 'accept that there is no quorum while a server restarts',
-      options: ['outage'],
+      description: 'accept a risk that the plan names (can be repeated)',
+      options: ['outage', 'other-release'],
       ...repeatable,
     }),
   }

@@ -41,7 +41,7 @@ ${runExitCodesHelp}`
     reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',
-      options: toRiskOptions([...serviceRisks, 'single-master-outage', 'outage', 'anonymous-volumes']),
+      options: toRiskOptions([...serviceRisks, 'single-master-outage', 'outage', 'anonymous-volumes', 'other-release']),
       multiple: true,
       multipleNonGreedy: true,
     }),

@@ -58,6 +58,7 @@ ${runExitCodesHelp}`
         'later-task-loss',
         'connected-clients',
         'anonymous-volumes',
+        'other-release',
       ]),
       multiple: true,
       multipleNonGreedy: true,

@@ -12,6 +12,7 @@ import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.t
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
 import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withCluster } from '../cluster/open.ts'
+import { addNextReleaseWarnings } from '../operations/members/next-release/plan-notes.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -42,10 +43,11 @@ export async function runRestore(
     const planPromise = savedPlan
       ? replanAndCompare(ctx, savedPlan, undefined, flags['kafka-brokers'])
       : planOrRefuseOnce(ctx.file.cluster.name, restoreFlags, request => planRestore(ctx, backupName, request))
-    const plan = await planPromise.catch(async error => {
+    const restorePlan = await planPromise.catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await printHint()
       throw error
     })
+    const plan = await addNextReleaseWarnings(ctx, restorePlan)
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasSteps = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasSteps) await printHint()

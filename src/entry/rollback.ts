@@ -1,11 +1,13 @@
 // Runs `dcosctl run rollback`: finds the run that it means, plans the way back, and ends that run.
 
+import { otherReleaseRisk, outageRisk } from '../../runbooks/member-by-member.ts'
 import { DcosctlError, usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withCluster } from '../cluster/open.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
+import { addNextReleaseWarnings } from '../operations/members/next-release/plan-notes.ts'
 import { planEnsembleRollback } from '../operations/members/plan-rollback.ts'
 import { type ApplicationFlags, toApplicationChoices } from '../operations/restore/applications/options.ts'
 import { type RestoreFlags, toAcceptances } from '../operations/restore/plan-restore.ts'
@@ -39,9 +41,10 @@ export async function rollBack(
   const isRestore = getRunbookTraits(run.state.plan).keepsZookeeperData
   if (!isRestore) assertEnsemble()
   const forApplications = toApplicationChoices(flags)
-  if (!isRestore && (flags.accept?.some(risk => risk !== 'outage') || Object.keys(forApplications).length > 0))
+  const acceptsRiskOfRestore = flags.accept?.some(risk => risk !== outageRisk && risk !== otherReleaseRisk)
+  if (!isRestore && (acceptsRiskOfRestore || Object.keys(forApplications).length > 0))
     throw usageError(
-      '--exact, --keep-volumes, the flags for Kafka, and every --accept but outage are only for undoing a restore.',
+      '--exact, --keep-volumes, the flags for Kafka, and every --accept but outage and other-release are only for undoing a restore.',
     )
   const plan = isRestore
     ? await planOrRefuseOnce(ctx.file.cluster.name, flags, request =>
@@ -49,7 +52,7 @@ export async function rollBack(
           forApplications,
           acceptedRisks: toAcceptances(request),
         }),
-      )
+      ).then(undoPlan => addNextReleaseWarnings(ctx, undoPlan))
     : await planEnsembleRollback(ctx, run.state)
   return showOrRunPlan(command, ctx, plan, { ...flags, endsRun: run.run }, () => endUpgradeForRollback(ctx, run))
 }

@@ -38,6 +38,7 @@ import { compareOverlaySubnets } from '../../cluster/gates/overlay-subnets.ts'
 import { findLockHolder } from '../../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import type { LockState } from '../../cluster/lock/zookeeper/lock-state.ts'
+import { findReleaseChange } from '../../operations/members/next-release/release-change.ts'
 import { keepItemsSupportedByCluster } from '../../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
@@ -110,6 +111,7 @@ export function createHealthCheckDataSource(
     findMixedReleases: buildMasterQuery(async name =>
       describeMixedReleases(await ctx.hosts.host(name), (await inspectMemberHost(ctx, name)).process),
     ),
+    findReleaseChanges: buildMasterQuery(name => findReleaseChange(surveyCtx, name)),
     /** `mntr` of each master's ZooKeeper. */
     fetchMntr: buildMasterQuery(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */

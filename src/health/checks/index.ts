@@ -30,6 +30,7 @@ import {
   overlayLogRecoveredHealthCheck,
 } from './masters.ts'
 import { agentHealthChecks } from './mesos-agents.ts'
+import { nextReleaseHealthCheck } from './next-release.ts'
 import { compareEveryZnodeHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'
@@ -60,6 +61,7 @@ const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
     zookeeperInSyncHealthCheck,
     ...zookeeperLoadHealthChecks,
   ]),
+  { ...nextReleaseHealthCheck, needs: 'member-hosts' },
   { ...oneReleaseHealthCheck, needs: 'member-hosts' },
   { ...survivesRebootHealthCheck, needs: 'shell' },
   znodeSizeHealthCheck,

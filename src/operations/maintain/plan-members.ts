@@ -11,6 +11,7 @@ import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
 import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planEnsembleBackupParts } from '../members/backup-parts.ts'
+import { assessNextReleases } from '../members/next-release/plan-notes.ts'
 import { describeRoles, sortMembersByRole } from '../members/order.ts'
 import { assessInstallCommand, getRolloutOptions, withRisks } from '../members/plan-restart.ts'
 import { describeLeftOutTrials } from '../members/trial/gates.ts'
@@ -30,7 +31,9 @@ export async function planMemberMaintenance(ctx: ClusterContext, flags: Maintain
   const command = work.command && (await assessInstallCommand(ctx, memberNames))
   const plan = buildMemberMaintenancePlan(work, {
     ...withRisks(rolloutOptions, command ? command.risks : []),
+    ...(await assessNextReleases(ctx, memberNames)),
     members: memberNames,
+    versionByNode: new Map(sortedMembers.map(({ node, version }) => [node, version])),
     allMembers: listMasterNames(ctx),
     brokerHosts: kafkaBrokerHosts,
     kafkaRoots: kafkaBrokerHosts.length > 0 ? await findKafkaRoots(ctx) : [],

@@ -22,6 +22,7 @@ import type { Risk } from '../../plan/risks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { planEnsembleBackupParts } from './backup-parts.ts'
 import { assertEditsAreSafe, describeEditedSettings } from './edited-settings.ts'
+import { assessNextReleases } from './next-release/plan-notes.ts'
 import { describeRoles, isDown, isMemberDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
 import { describeLeftOutTrials } from './trial/gates.ts'
@@ -151,7 +152,7 @@ export async function planMemberRestart(
   const servingNodes = membersWithRoles.filter(isServing).map(({ node }) => node)
   const repairOptions = await getRepairOptions(ctx, memberNames)
   const { notes = [], risks = [] } = command ? await assessInstallCommand(ctx, servingNodes, memberNames) : {}
-  const rolloutOptions = withRisks(repairOptions, risks)
+  const rolloutOptions = { ...withRisks(repairOptions, risks), ...(await assessNextReleases(ctx, memberNames)) }
   const backup = risks.length > 0 ? await planEnsembleBackupParts(ctx) : []
   const orderedNodes = membersWithRoles.map(({ node }) => node)
   const planNotes = [

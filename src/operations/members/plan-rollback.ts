@@ -74,7 +74,7 @@ async function planUpgradeRollback(ctx: ClusterContext, state: RunState): Promis
   if (upgradePlan.madeFrom.archive === null)
     throw refusedError(
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
-      suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER --reason '…'`,
+      suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER --accept other-release --reason '…'`,
     )
   const changedMembers = listChangedMembers(upgradePlan, state).filter(({ node }) =>
     listMasterNames(ctx).includes(node),

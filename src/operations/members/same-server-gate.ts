@@ -38,7 +38,7 @@ export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...r
   if (mixed === undefined) return verdict
   return {
     ...verdict,
-    warning: [verdict.warning ?? [], `${check.node}: ${mixed}; ${removeOtherReleaseAdvice}`].flat().join('; '),
+    warning: [verdict.warning ?? [], `${mixed}; ${removeOtherReleaseAdvice}`].flat().join('; '),
   }
 }
 

@@ -20,6 +20,7 @@ import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nod
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
 import { describeEditedSettings } from '../edited-settings.ts'
+import { assessNextReleases } from '../next-release/plan-notes.ts'
 import { describeRoles, isServing, sortMembersByRole } from '../order.ts'
 import { addMemberTimeEstimate, getRepairOptions } from '../plan-restart.ts'
 import { describeLeftOutTrials } from '../trial/gates.ts'
@@ -157,6 +158,7 @@ async function planChanges(
     changedNodes.flatMap(node => memberChanges.filter(nodeChanges => nodeChanges.node === node)),
     {
       ...repairOptions,
+      ...(await assessNextReleases(ctx, changedNodes)),
       allMembers: listMasterNames(ctx),
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
       notes: [

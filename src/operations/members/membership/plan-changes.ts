@@ -16,7 +16,7 @@ import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { PlanFlags } from '../../../plan/expected-plan.ts'
-import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
+import { causesOutage, listOutgoingVoters, type Membership } from '../../../plan/facts/membership-moves.ts'
 import { listNames } from '../../../plan/facts/server-list.ts'
 import { alsoInReport, changeNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { type Risk, riskNote } from '../../../plan/risks.ts'
@@ -25,6 +25,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { planEnsembleBackupParts } from '../backup-parts.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
 import { assertEditsAreSafe, describeEditedSettings } from '../edited-settings.ts'
+import { assessNextReleases } from '../next-release/plan-notes.ts'
 import { describeRoles } from '../order.ts'
 import { addMemberTimeEstimate } from '../plan-restart.ts'
 import { describeLeftOutTrials } from '../trial/gates.ts'
@@ -102,7 +103,9 @@ export async function planChanges(
     },
   )
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
+  const outgoingVoters = moves.filter(({ kind }) => kind === 'restart').flatMap(listOutgoingVoters)
   const rolloutOptions = {
+    ...(await assessNextReleases(ctx, [...new Set([...restartedNodes, ...outgoingVoters])])),
     cluster: ctx.file.cluster,
     hooks: ctx.file.hooks,
     timeouts: getGateTimeouts(ctx.file),

@@ -20,9 +20,10 @@ import { omitFalse } from '../../../plan/builders.ts'
 import { suggestRewritingFiles } from '../../../plan/facts/member-comparison.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
-import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import type { CheckVerdict, NodeName, Plan } from '../../../plan/types.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../gates.ts'
+import { judgeTrialRelease } from '../next-release/trial-release.ts'
 import { isMemberDown } from '../order.ts'
 import { buildSwitchScript, buildUnpackScript } from '../program-scripts.ts'
 import { buildChangeSettingsScript, buildEditSettingsScript } from '../server-scripts.ts'
@@ -46,11 +47,13 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async (
   { members: memberTrials, isForRestore = false },
   ctx,
   signal,
+  _isRetry,
+  runInfo,
 ) => {
   const trialResults = await Promise.all(
     memberTrials.map(async memberTrial => ({
       node: memberTrial.node,
-      ...(await tryMember(ctx, memberTrial, isForRestore, maxBytes / memberTrials.length, signal)),
+      ...(await tryMember(ctx, memberTrial, isForRestore, maxBytes / memberTrials.length, signal, runInfo?.plan)),
     })),
   )
   const overallVerdict = judgeTrials(trialResults, needsTrials(ctx) && !isForRestore)
@@ -72,6 +75,7 @@ async function tryMember(
   hasEmptyData: boolean,
   maxDataBytes: number,
   signal: AbortSignal,
+  plan: Plan | undefined,
 ): Promise<TrialResult> {
   const { node, programs, beforeBoot = false, newFolders = [] } = memberTrial
   const isDown = await isMemberDown(ctx, node)
@@ -94,9 +98,10 @@ async function tryMember(
   const timeoutSignal = AbortSignal.timeout(maxMinutes * 60_000)
   const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)
   const trialRequest = { node, liveState, listChanges, hasOtherPrograms: programs !== undefined, maxDataBytes }
+  const findVersionProblem = (version: string) => judgeTrialRelease(memberTrial, liveState?.version, version, plan)
   const result = await tryStart(
     ctx,
-    { ...trialRequest, beforeBoot, newFolders, hasEmptyData },
+    { ...trialRequest, findVersionProblem, beforeBoot, newFolders, hasEmptyData },
     AbortSignal.any([signal, timeoutSignal]),
   ).catch((error: unknown): TrialResult => {
     if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxMinutes} min` }

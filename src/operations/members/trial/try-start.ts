@@ -34,6 +34,8 @@ export interface TrialOrder {
   listChanges(host: Host, trialFolder: string): Promise<readonly string[]>
   /** True if the changes bring other programs. */
   readonly hasOtherPrograms: boolean
+  /** Returns why the copy may not serve with this version. */
+  findVersionProblem?(version: string): string | undefined
   readonly beforeBoot: boolean
   /** True if the copy gets an empty tree in place of the member's data. */
   readonly hasEmptyData?: boolean
@@ -143,7 +145,7 @@ const minForegroundMs = 1500
 /** Returns what could not be tried. */
 async function runTrial(
   ctx: ClusterContext,
-  { node, liveState, hasOtherPrograms, maxDataBytes: maxCopyBytes }: TrialOrder,
+  { node, liveState, hasOtherPrograms, findVersionProblem, maxDataBytes: maxCopyBytes }: TrialOrder,
   inspection: TrialPreconditions,
   host: Host,
   sandbox: Sandbox,
@@ -173,6 +175,8 @@ async function runTrial(
   const trialContext = throughSandbox(ctx, host, sandbox, clientPort)
   const minRunTime = pause(start.kind === 'foreground' ? minForegroundMs : 0)
   const [trialSrvrState] = await Promise.all([waitUntilServing(trialContext, node, sandbox), minRunTime])
+  const versionProblem = trialSrvrState.version && findVersionProblem?.(trialSrvrState.version)
+  if (versionProblem) throw new TrialFailedError(versionProblem)
   if (start.pidFile && (await sandbox.look(inspection)).lacksPidFile)
     throw new TrialFailedError(`writes no ${start.pidFile}, for which PIDFile= of its unit waits`)
   const takenPort = findTakenPort([...electionPhaseSockets, ...(await sandbox.listSockets())], inspection, liveState)

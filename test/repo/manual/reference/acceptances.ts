@@ -67,6 +67,8 @@ const meanings: Readonly<Record<string, string>> = {
   'no-majority-lock': 'Too few masters answer to hold the lock, so another run could be at work.',
   'old-masters-gone': 'You know that the machines at the old addresses will never start again.',
   'other-cluster': 'The data comes from another cluster, and may hold its passwords and addresses.',
+  'other-release':
+    'A member runs one release of ZooKeeper, and its restart brings an older one, or one of another line.',
   outage: 'The ensemble has no quorum while a member restarts.',
   'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
   'no-way-back':

@@ -1,9 +1,13 @@
 // What `check` finds in an ensemble.
+
 import { expect, test } from 'vitest'
 import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
+import { listJarsScript } from '../../../../src/cluster/ensemble/class-path.ts'
 import { othersCanFillCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { runLocally, writeFiles } from '../../operations/members/shell.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 async function findings({ ctx }: FakeEnsemble): Promise<readonly string[]> {
@@ -190,13 +194,16 @@ test.each([undefined, 'zookeeper.service'])(
 )
 
 test.each([
-  ['/zk/lib/zookeeper-3.9.5.jar:/zk/lib/zookeeper-jute-3.9.5.jar:/zk/lib/zookeeper-3.8.6.jar', '', false],
-  ['/zk/lib/*', 'netty-4.1.1.jar\nzookeeper-3.8.6.jar\nzookeeper-3.9.5.jar\n', false],
-  ['/zk/lib/*:/zk/zookeeper-3.9.5.jar', 'zookeeper-exporter-1.0.0.jar\nzookeeper-3.9.5.jar\n', true],
-])('the class path %s with %j has one release: %s', async (classPath, stdout, healthy) => {
+  ['lib/zookeeper-3.9.5.jar:lib/zookeeper-3.8.6.jar', ['zookeeper-3.9.5.jar', 'zookeeper-3.8.6.jar'], false],
+  ['lib/*', ['netty-4.1.1.jar', 'zookeeper-3.8.6.jar', 'zookeeper-3.9.5.jar'], false],
+  ['lib/*:lib/zookeeper-3.9.5.jar', ['zookeeper-exporter-1.0.0.jar', 'zookeeper-3.9.5.jar'], true],
+  ['zookeeper-3.8.6.jar:lib/*', ['zookeeper-3.9.5.jar'], true],
+])('the class path %s with the files %j has one release: %s', async (classPath, jars, healthy) => {
   const { ctx, member } = fakeEnsemble()
-  member(2).process = { ...usualProcess, words: ['java', '-cp', classPath, ...usualProcess.words.slice(1)] }
-  member(2).answer = script => (script.includes('ls -- ') ? { exit: 0, stdout, stderr: '' } : undefined)
+  const cwd = scratch()
+  writeFiles(cwd, Object.fromEntries(jars.map(jar => [`lib/${jar}`, ''])))
+  member(2).process = { ...usualProcess, cwd, words: ['java', '-cp', classPath, ...usualProcess.words.slice(1)] }
+  member(2).answer = (script, options) => (script === listJarsScript ? runLocally(script, options) : undefined)
 
   expect(await runHealthChecks(ctx, selectHealthChecks('one-release', false, false, 'zookeeper'))).toMatchObject([
     { healthy, saw: expect.stringContaining(healthy ? 'every member' : 'zk2: its class path has zookeeper-3.8.6.jar') },

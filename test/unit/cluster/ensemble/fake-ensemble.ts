@@ -13,6 +13,7 @@ import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'
 import { inspectBootScript } from '../../../../src/cluster/host/boot-facts.ts'
 import { machineScript } from '../../../../src/cluster/host/machine-state.ts'
 import { nextBootScript } from '../../../../src/cluster/host/next-boot.ts'
+import { findServerJarScript, showStartingUnitScript } from '../../../../src/operations/members/next-release/on-host.ts'
 import { printBootFacts } from '../../../utils/fake-node.ts'
 import { FakeSteps } from '../../../utils/fake-steps.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -60,9 +61,11 @@ export interface FakeMember {
   version: string
   /** What follows the version in `srvr`. */
   build?: string
+  /** The release of the jar that its next start finds, if that is not `version`. */
+  nextVersion?: string
   zxid?: string
   /** Answers a script in place of the usual answers. */
-  answer?(script: string): ScriptResult | undefined
+  answer?(script: string, options: RunScriptOptions): ScriptResult | undefined
   znodes: number
   freeKib: number
   clockAhead: number
@@ -127,7 +130,7 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
       const asked = member(Number(name.slice(2)))
       const ofSteps = steps.answer(node('m1'), script, options)
       if (ofSteps !== undefined) return { exit: 0, stdout: ofSteps, stderr: '' }
-      return asked.answer?.(script) ?? answer(asked, script, options)
+      return asked.answer?.(script, options) ?? answer(asked, script, options)
     },
     connect: async () => srvr(name, member(Number(name.slice(2)))),
   })
@@ -137,8 +140,21 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
   return { member, steps, logIn, ctx: { ...ctx, file, setupAtLogin, hosts: { ...ctx.hosts, host } } }
 }
 
+const shownUnit = `Id=zookeeper.service
+ExecStart={ path=/opt/zk/bin/zkServer.sh ; argv[]=/opt/zk/bin/zkServer.sh start-foreground ; ignore_errors=no }`
+
 function answer(
-  { address, process, files, freeKib, clockAhead, mode, unitProperties = '' }: FakeMember,
+  {
+    address,
+    process,
+    files,
+    freeKib,
+    clockAhead,
+    mode,
+    unitProperties = '',
+    version,
+    nextVersion = version,
+  }: FakeMember,
   script: string,
   { args = [], variables = {} }: RunScriptOptions,
 ): ScriptResult {
@@ -147,6 +163,11 @@ function answer(
   if (script === zookeeperProcessesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
   if ([inspectBootScript, nextBootScript, machineScript].includes(script))
     return prints(printBootFacts(`boot-of-${address}`))
+  if (script === showStartingUnitScript) return prints(`shown=${btoa(shownUnit)}\n`)
+  if (script === findServerJarScript) {
+    const jar = `/opt/zk/lib/zookeeper-${nextVersion}.jar`
+    return prints(`jar=${jar}\nname=${jar}\n`)
+  }
   if (script === memberElectionScript) {
     const { clientPort, dataDir, dataLogDir } = variables
     const lines = [

@@ -122,6 +122,9 @@ const ofApplications: Check['ask'] = 'applications-stopped'
 const ofMembers: readonly Check['ask'][] = [
   'members-can-start',
   'same-server',
+  'keeps-release',
+  'upgrade-lasts',
+  'not-downgraded',
   'same-as-model',
   'same-ports',
   'members-can-upgrade',

@@ -92,7 +92,7 @@ describe('the plan', () => {
       lanesOf(planned)[0]
         ?.parts.map(({ id }) => id.split('/').at(-1))
         .join(' '),
-    ).toBe('as-planned can-lead files-complete can-stop configure serves has-settings same')
+    ).toBe('as-planned release can-lead files-complete can-stop configure serves has-settings same')
     expect(noteTexts(planned).slice(0, 2)).toEqual(['initLimit=20 (was 5) on zk2', 'initLimit=20 (new) on zk1'])
     expect(reportTexts(planned).join()).toContain('already: zk3')
   })

@@ -46,6 +46,8 @@ vi.mock('node:timers/promises', { spy: true })
 
 const { signal } = new AbortController()
 
+const versionReminder = expect.stringMatching(/^If Ansible or Puppet installs ZooKeeper, change the version there to/)
+
 const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
 
 /** zk1 leads. Each was started by the zkServer.sh behind a link. */
@@ -230,11 +232,11 @@ test('a restart accepts any version afterwards, and waits for no quorum if there
   const plan = () => planMemberRestart(ctx, ['zk1', 'zk2', 'zk3'], { reason: 'x' }, 'ann')
 
   expect(JSON.stringify(await plan())).not.toContain('3.8.6')
-  expect(lanesOf(await plan())).toContain('zk1: can-lead files-complete can-stop restart serves same')
+  expect(lanesOf(await plan())).toContain('zk1: release can-lead files-complete can-stop restart serves same')
   member(1).mode = 'looking'
   for (const id of [2, 3]) member(id).process = undefined
   expect(lanesOf(await plan())).toEqual(
-    ['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead files-complete can-stop restart serves`),
+    ['zk2', 'zk3', 'zk1'].map(node => `${node}: release can-lead files-complete can-stop restart serves`),
   )
   expect(JSON.stringify(parsePlan(await plan()))).toMatch(/"mayBeDown":true.*"unlessNoneServes":true/)
 
@@ -282,7 +284,7 @@ describe('a member is not taken for down', () => {
     setModes('looking', 'looking', 'looking')
     const plan = await planMemberRestart(ctx, ['zk2'], { reason: 'x' }, 'ann')
     expect(plan.stages.map(({ id }) => id)).toContain('start')
-    expect(lanesOf(plan)).toEqual(['zk2: can-lead files-complete can-stop restart serves same'])
+    expect(lanesOf(plan)).toEqual(['zk2: release can-lead files-complete can-stop restart serves same'])
 
     setModes('looking', 'looking', 'looking')
     expect((await ask({ ask: 'members-can-start', members: [{ node: 'zk2' }] })).saw).not.toContain('does not serve')
@@ -300,8 +302,8 @@ describe('the trial start of a restart', () => {
     member(3).process = undefined
     expect(stagesOf(await plan())).not.toContain('start')
     expect(lanesOf(await plan())).toEqual([
-      'zk3: can-lead files-complete can-stop restart serves',
-      'zk2: trial can-lead files-complete can-stop restart serves same',
+      'zk3: release can-lead files-complete can-stop restart serves',
+      'zk2: trial release can-lead files-complete can-stop restart serves same',
     ])
     expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({
       well: true,
@@ -346,7 +348,7 @@ describe('the trial start of a restart', () => {
 test('a restart runs an install command whatever the version, with its time limit, and judges what it installed', async () => {
   const plan = await planMemberRestart(ensemble().ctx, ['zk2'], { reason: 'x', installCommand: 'apt upgrade' }, 'ann')
 
-  expect(lanesOf(parsePlan(plan))).toEqual(['zk2: can-lead files-complete can-stop install serves same'])
+  expect(lanesOf(parsePlan(plan))).toEqual(['zk2: release can-lead files-complete can-stop install serves same'])
   expect(formatShortPlan(plan)).toMatch(/as root for up to 1 h.*\n +\$ apt upgrade/)
   expect(JSON.stringify(plan)).toContain('"onlyReports":false')
 })
@@ -428,9 +430,9 @@ test('a single server is looked at as soon as it answers, and its saved plan out
   const plan = parsePlan(await planAt('0xd7'))
 
   expect(lanesOf(plan)).toEqual([
-    'zk1: can-lead files-complete can-stop install answers stop-if-empty kept-data serves same',
+    'zk1: release can-lead files-complete can-stop install answers stop-if-empty kept-data serves same',
   ])
-  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.slice(3, 5)).toMatchObject([
+  expect(listRollingParts(plan)[0]?.lanes[0]?.parts.slice(4, 6)).toMatchObject([
     { action: { keptZxid: '0xd7' } },
     { patience: { steady: 0 } },
   ])
@@ -499,10 +501,10 @@ describe('an upgrade', () => {
       ['archives'],
       ['start/trial'],
       ['members'],
-      ['after/all-serve'],
+      ['after/all-serve', 'after/lasts'],
     ])
     expect(lanesOf(plan)).toEqual(
-      ['zk2', 'zk3', 'zk1'].map(node => `${node}: can-lead files-complete can-stop upgrade serves same`),
+      ['zk2', 'zk3', 'zk1'].map(node => `${node}: lasts can-lead files-complete can-stop upgrade serves same`),
     )
     expect(formatShortPlan(plan)).toContain('the link /opt/zk gets the target /opt/apache-zookeeper-3.9.5-bin')
     expect(plan.estimates).toEqual([{ of: 'members', nodes: 3, each: 20 }])
@@ -568,7 +570,7 @@ describe('an upgrade', () => {
     const plan = await planEnsembleUpgrade(ctx, await fromArchive('3.5.10'), 'ann')
 
     expect(lanesOf(plan).at(-1)).toBe(
-      'zk1: settings can-lead files-complete can-stop upgrade serves has-snapshot remove-settings same',
+      'zk1: settings lasts can-lead files-complete can-stop upgrade serves has-snapshot remove-settings same',
     )
     expect(formatShortPlan(plan)).toMatch(/Steps for zk1:\n +> Configure zk1\n +add snapshot.trust.empty=true/s)
   })
@@ -588,7 +590,8 @@ describe('an upgrade', () => {
       underWay: new Set(),
     })
 
-    expect(left.slice(0, 4).map(({ id }) => id)).toEqual([
+    expect(left.slice(0, 5).map(({ id }) => id)).toEqual([
+      'members/zk2/lasts',
       'members/zk2/can-lead',
       'members/zk2/files-complete',
       'members/zk2/can-stop',
@@ -602,7 +605,7 @@ describe('an upgrade', () => {
 
     expect(lanesOf(await planEnsembleUpgrade(ctx, await fromArchive(), 'ann'))).toHaveLength(2)
     const { stages } = await planEnsembleUpgrade(ensemble('3.9.5').ctx, await fromArchive(), 'ann')
-    expect(stages.flatMap(({ parts }) => parts.map(({ id }) => id))).toEqual(['after/all-serve'])
+    expect(stages.flatMap(({ parts }) => parts.map(({ id }) => id))).toEqual(['after/all-serve', 'after/lasts'])
   })
 
   test('is refused with a member down, a wrong archive, or a start that names the old jars', async () => {
@@ -628,6 +631,7 @@ describe('an upgrade', () => {
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* in ssl.keyStore.location\. /),
+      versionReminder,
     ])
   })
 
@@ -639,6 +643,7 @@ describe('an upgrade', () => {
 
     expect(reportNotes).toEqual([
       expect.stringMatching(/^On zk3: Don't delete \/opt\/zk-3.8.6 .* cluster file names it/),
+      versionReminder,
     ])
   })
 
@@ -879,9 +884,12 @@ describe('a rollback', () => {
   test('says which members an earlier run has upgraded', async () => {
     const { plan, member } = await paused()
 
-    expect(reportTexts(await plan())).toEqual([])
+    expect(reportTexts(await plan())).toEqual([versionReminder])
     member(1).version = '3.9.5'
-    expect(reportTexts(await plan())).toEqual([expect.stringContaining('Still on 3.9.5, from another run: zk1.')])
+    expect(reportTexts(await plan())).toEqual([
+      expect.stringContaining('Still on 3.9.5, from another run: zk1.'),
+      versionReminder,
+    ])
   })
 
   test('with two members down waits for a quorum only at its end', async () => {
@@ -905,7 +913,10 @@ describe('a rollback', () => {
     expect(lanesOf(await plan()).at(-1)).toMatch(/^zk1: remove-settings/)
     member(1).version = '3.5.10'
     expect(lanesOf(await plan()).join()).not.toContain('zk1')
-    expect(reportTexts(await plan())).toEqual([expect.stringContaining('Still on 3.5.10, from another run: zk1.')])
+    expect(reportTexts(await plan())).toEqual([
+      expect.stringContaining('Still on 3.5.10, from another run: zk1.'),
+      versionReminder,
+    ])
   })
 
   test('asks the disk of such a member if it is down, and says if it can not', async () => {
@@ -920,12 +931,12 @@ describe('a rollback', () => {
     }
 
     expect(lanesOf(await planIfScriptEndsWith(0))).toContain(
-      'zk1: remove-settings can-lead files-complete can-stop restart serves',
+      'zk1: remove-settings release can-lead files-complete can-stop restart serves',
     )
     const [upgraded, unknown] = [await planIfScriptEndsWith(1), await planIfScriptEndsWith(127)]
     expect([...lanesOf(upgraded), ...lanesOf(unknown)].join()).not.toContain('zk1')
-    expect(reportTexts(upgraded)).toEqual([])
-    expect(reportTexts(unknown)).toEqual([expect.stringContaining('The added settings stay on zk1')])
+    expect(reportTexts(upgraded)).toEqual([versionReminder])
+    expect(reportTexts(unknown)).toEqual([expect.stringContaining('The added settings stay on zk1'), versionReminder])
   })
 
   test('leaves out a member that is back, and refuses one that has gone further', async () => {

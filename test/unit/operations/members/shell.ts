@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import type { RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 export const whyNoRoot = process.getuid?.() === 0 ? undefined : 'needs root, to work as another user'
@@ -18,6 +19,18 @@ export function writeFiles(folder: string, files: Readonly<Record<string, string
     mkdirSync(dirname(join(folder, name)), { recursive: true, mode: 0o755 })
     writeFileSync(join(folder, name), text, { mode: 0o644 })
   }
+}
+
+/** Answers for a fake host with this machine's files. `bin` is a folder of programs that come first. */
+export function runLocally(
+  script: string,
+  { args = [], variables = {} }: RunScriptOptions,
+  bin = '/bin',
+): ScriptResult {
+  const values = Object.entries(variables).map(([name, value]) => [name, String(value)])
+  const env = { PATH: `${bin}:/usr/bin:/bin`, ...Object.fromEntries(values) }
+  const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', script, 'test', ...args], { env, encoding: 'utf8' })
+  return { exit: status ?? 1, stdout, stderr }
 }
 
 /** `sync` does nothing: it would wait for all that the machine writes. */

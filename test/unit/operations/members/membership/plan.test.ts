@@ -24,6 +24,7 @@ import { planEditedList as planEditedListAlone } from '../../../../../src/operat
 import type { Check } from '../../../../../src/plan/checks.ts'
 import { type ConsentFlags, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
 import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
+import { listChecks } from '../../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import { asCommand } from '../../../../utils/as-command.ts'
@@ -78,6 +79,16 @@ describe('a removal', () => {
     expect(noteTexts(planned).join('\n')).toMatch(
       /^- server.1=zk1.*string: zk1:2181,.*string: zk2:2181,.*Warning: 4 voters.*Ansible/s,
     )
+  })
+
+  test('needs an acceptance if one of its restarts brings an older release', async () => {
+    const { plan, member } = await ensemble(5)
+    member(3).nextVersion = '3.8.6'
+
+    await expect(plan({ remove: ['zk2'] })).rejects.toThrow('zk3: 3.9.5 now, 3.8.6 at its next start')
+    const checks = listChecks(await plan({ remove: ['zk2'], accept: ['other-release'] }))
+    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk3', accepted: '3.8.6' })
+    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk4' })
   })
 
   test('needs an acceptance for clients, which it names', async () => {
