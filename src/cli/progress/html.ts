@@ -1,4 +1,5 @@
 // Builds HTML, and escapes all untrusted text in it. Pages are for others to read, so it loses its secrets too.
+import { withoutCommandOutput } from '../../base/text/command-output.ts'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 
@@ -25,7 +26,7 @@ const entities: Readonly<Record<string, string>> = {
 const toEscapedHtml = (value: Value): string => {
   if (value instanceof Html) return value.text
   if (typeof value === 'string' || typeof value === 'number')
-    return escapeControlCharacters(redactSecrets(String(value), []).text).replaceAll(
+    return escapeControlCharacters(redactSecrets(withoutCommandOutput(String(value)), []).text).replaceAll(
       /[&<>"']/g,
       character => entities[character] ?? character,
     )

@@ -2,6 +2,7 @@
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import { quoteCommandOutput } from '../../base/text/command-output.ts'
 import { formatRoughDuration } from '../../base/text/durations.ts'
 import {
   AnotherStepRunningError,
@@ -190,5 +191,4 @@ export function describeScriptFailure(scriptLabel: string, endedStep: EndedStep)
   return `the ${scriptLabel} ${exitDescription}`
 }
 
-export const formatLastScriptOutput = ({ tail }: EndedStep): string =>
-  tail.length > 0 ? ` Its last output: ${tail.slice(-3).join(' / ')}` : ''
+export const formatLastScriptOutput = ({ tail }: EndedStep): string => quoteCommandOutput(tail.slice(-3).join(' / '))

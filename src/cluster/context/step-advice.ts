@@ -20,6 +20,13 @@ export function suggestForRunningStep(runningStep: StepName & { readonly node: N
   ]
 }
 
+/** For an operator's command that has failed. Its reason is seldom in the last lines, which a pause quotes. */
+export function suggestForFailedCommand(failedStep: StepName & { readonly node: NodeName }): Suggestion {
+  const { folder } = getStepFoldersAndUnit(failedStep)
+  const showOutput = buildSudoExecCommand([failedStep.node], shell`cat ${`${folder}/output`}`)
+  return suggest`make the command work on ${failedStep.node}, and a resume runs it again; for another command, abandon this run. See its whole output:  ${showOutput}`
+}
+
 /** Describes the harm of stopping the step, judging by its id, which names its purpose. */
 function describeDamage({ node, part }: StepName & { readonly node: NodeName }): string {
   if (node === bootstrapHostName) return 'what is served stays as it is'

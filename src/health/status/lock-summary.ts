@@ -1,6 +1,7 @@
 // Describes the run that holds the lock, for `dcosctl status`.
 
 import { OperationError } from '../../base/errors.ts'
+import { withoutCommandOutput } from '../../base/text/command-output.ts'
 import { formatUtcMinute } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
@@ -95,8 +96,10 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
     const heading = `${runSubject} is paused since ${formatUtcMinute(listed.lastAt)}`
     const heldServicesText = describeHeldServices(state)
     const settingsDriftNotes = describeSettingsDrift(state, ctx.file)
+    // The status also goes into pages, monitors and support archives.
+    const stopLines = describeStop(heading, stop, state).map(withoutCommandOutput)
     const says = [
-      ...(verdict?.well ? [`${heading}. The check that stopped it passes now.`] : describeStop(heading, stop, state)),
+      ...(verdict?.well ? [`${heading}. The check that stopped it passes now.`] : stopLines),
       ...(heldServicesText === undefined ? describeNodeProgress(state) : [heldServicesText]),
       ...settingsDriftNotes,
     ].join(' ')

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { readDebugLog } from '../../base/files/debug-log-file.ts'
+import { withoutCommandOutputInJson } from '../../base/text/command-output.ts'
 import { cutDefinitions } from '../../base/text/cut-definitions.ts'
 import { type RedactedText, redactSecrets } from '../../base/text/redact-secrets.ts'
 import { dcosctlVersion } from '../../base/version.ts'
@@ -119,7 +120,10 @@ async function runSources({ file: clusterFile }: ClusterContext): Promise<readon
     runsFolder,
     run => 'readError' in run || ('state' in run && run.state.plan.onFailure === 'pause'),
   )
-  const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
+  const journal = latest && {
+    name: `${latest.run}.jsonl`,
+    read: async () => withoutCommandOutputInJson(await readFile(getJournalPath(latest.folder), 'utf8')),
+  }
   const debugLogSources = [latest, newest?.run === latest?.run ? undefined : newest]
     .filter(listedRun => listedRun !== undefined)
     .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))

@@ -9,8 +9,6 @@ import { getNodeStepState, removeNodeStep, startNodeStep } from '../../clients/s
 import { type ActionHandler, type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { noteCommandStart } from '../../cluster/context/command-start.ts'
 import {
-  describeScriptFailure,
-  formatLastScriptOutput,
   getNodeStepName,
   hasScriptStarted,
   probeNodeScript,
@@ -26,7 +24,7 @@ import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { getCommandVariables } from '../members/server-scripts.ts'
-import { sendCommandSecrets } from '../members/steps.ts'
+import { createCommandError, sendCommandSecrets } from '../members/steps.ts'
 import { noteMachineState } from './same-machine-gate.ts'
 
 /** The whole rollout waits for these cheap questions, so they are asked four times a second at first. */
@@ -47,13 +45,7 @@ export const runCommandHandler: ActionHandler<'run-command'> = {
     const log: StepContext['log'] = (outputLine, logLevel) => stepContext.log(maskSecrets(String(outputLine)), logLevel)
     const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
     if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
-    // The script's own last line only repeats the exit code.
-    const tailLines = result.state === 'ended' && result.tail.length > 1 ? result.tail.slice(0, -1) : result.tail
-    const lastOutputText = formatLastScriptOutput({ ...result, tail: tailLines.map(maskSecrets) })
-    throw new DcosctlError('FAILED', {
-      what: `${describeScriptFailure('command', result)}.${lastOutputText}`,
-      next: [`make the command work on ${node}, and a resume runs it again; for another command, abandon this run`],
-    })
+    throw createCommandError(ctx, { node, label: 'command' }, result, stepContext, maskSecrets)
   },
 }
 

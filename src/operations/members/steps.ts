@@ -8,7 +8,7 @@ import { readScript, withVariables } from '../../base/shell/script.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
-import { removeNodeStep } from '../../clients/ssh/node-step.ts'
+import { type EndedStep, removeNodeStep } from '../../clients/ssh/node-step.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -23,6 +23,7 @@ import {
   runNodeScriptOrThrow,
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
+import { suggestForFailedCommand } from '../../cluster/context/step-advice.ts'
 import { uploadInChunks } from '../../cluster/context/upload-chunks.ts'
 import { markSetupOutdated, rereadMemberSetup } from '../../cluster/discovery/ensemble.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
@@ -73,22 +74,38 @@ const runRestartScript: typeof runMaskedScript = async (ctx, job, stepContext, m
   markSetupOutdated(ctx, job.node)
 }
 
-/** `mask` hides secrets in the script's output. */
+/** `mask` is given for a script with the operator's command, and hides the secrets in its output. */
 export async function runMaskedScript(
   ctx: ClusterContext,
   job: { readonly node: NodeName; readonly script: string; readonly label: string },
   stepContext: StepContext,
-  mask = (line: string): string => line,
+  mask?: (line: string) => string,
 ): Promise<void> {
   const ended = await runOrReattachNodeScript(ctx, job, {
     ...stepContext,
-    log: line => stepContext.log(mask(String(line))),
+    log: line => stepContext.log(mask?.(String(line)) ?? String(line)),
   })
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
     throw new OperationError(`${ended.reason}, so ZooKeeper may be down on ${job.node}. A resume repeats the step`)
-  const lastOutputText = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
-  throw new OperationError(`${describeScriptFailure(job.label, ended)}.${lastOutputText}`)
+  if (mask) throw createCommandError(ctx, job, ended, stepContext, mask)
+  throw new OperationError(`${describeScriptFailure(job.label, ended)}.${formatLastScriptOutput(ended)}`)
+}
+
+/** Returns the error for a script with the operator's command that has failed. */
+export function createCommandError(
+  ctx: ClusterContext,
+  { node, label }: { readonly node: NodeName; readonly label: string },
+  ended: EndedStep,
+  stepContext: StepContext,
+  mask: (line: string) => string,
+): DcosctlError {
+  // The script's own last line only repeats the exit code.
+  const tail = ended.tail.filter(line => !/^the command has ended with exit \d+$/.test(line)).map(mask)
+  return new DcosctlError('FAILED', {
+    what: `${describeScriptFailure(label, ended)}.${formatLastScriptOutput({ ...ended, tail })}`,
+    next: [suggestForFailedCommand({ ...getNodeStepName(ctx, node, stepContext), node })],
+  })
 }
 
 export const restartMemberHandler: ActionHandler<'restart-member'> = {
@@ -164,7 +181,7 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
       if (!state || state.zxid >= BigInt(keptZxid)) throw error
       await stopIfEmpty(ctx, { node, zxid: keptZxid }, stepContext)
       throw new DcosctlError('FAILED', {
-        what: `${errorMessage(error)}. ${node} has then started without its data, and is stopped`,
+        what: `${node} has started without its data, and is stopped. Before that, ${errorMessage(error)}`,
         state: '',
         next: [
           suggest`put its data back, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,

@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { listReadableSecrets } from '../../cluster/config/known-secrets.ts'
 import { getProxyOptions } from '../../cluster/config/proxy-options.ts'
 import type { ClusterFile, SecretSource, UrlOrSecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
@@ -15,7 +16,7 @@ import {
   getNotificationEvent,
 } from './backup-notice.ts'
 import { type HttpNotification, type RetryPolicy, sendHttpNotification } from './http-notification.ts'
-import { buildTestMessage, buildWebhookMessage } from './message.ts'
+import { buildTestMessage, buildWebhookMessage, filterMessage } from './message.ts'
 import { formatBackupMetrics } from './metrics.ts'
 
 type Notify = ClusterFile['notify']
@@ -32,6 +33,8 @@ export interface NotificationOptions {
   readonly environment: NodeJS.ProcessEnv
   readonly retryPolicy: RetryPolicy
   readonly proxy?: ClusterFile['proxy']
+  /** The cluster file, whose secrets are taken out of each message. */
+  readonly file?: ClusterFile
 }
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
@@ -77,16 +80,20 @@ export const getNotificationUrlSources = ({
 
 export const isSecretSource = (urlSource: UrlOrSecretSource): urlSource is SecretSource => typeof urlSource !== 'string'
 
-export const sendWebhook = (
+/** Every message passes the filter here. A ping has no text. */
+export async function sendWebhook(
   { url }: NonNullable<Notify['webhook']>,
   webhookMessage: { readonly text: string },
   sendOptions: NotificationOptions,
-) =>
-  deliver('the webhook', 'notify.webhook.url', url, sendOptions, secretUrl => ({
+): Promise<NotificationDeliveryResult> {
+  const { file, environment } = sendOptions
+  const message = filterMessage(webhookMessage, file ? await listReadableSecrets(file, environment) : [])
+  return deliver('the webhook', 'notify.webhook.url', url, sendOptions, secretUrl => ({
     url: secretUrl,
     method: 'POST',
-    jsonBody: buildWebhookBody(secretUrl.reveal(), webhookMessage),
+    jsonBody: buildWebhookBody(secretUrl.reveal(), message),
   }))
+}
 
 /** The URL suffixes that healthchecks.io and similar services use. */
 const suffixes = { start: '/start', success: '', failure: '/fail', log: '/log' } as const

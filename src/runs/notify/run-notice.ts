@@ -14,14 +14,15 @@ function isUnplannedPause({ status, error, wasTerminated }: RunNotice): boolean 
 }
 
 /** Never throws: a notification that fails is a warning. */
-export async function notifyOfRun({ notify: { webhook }, proxy }: ClusterFile, notice: RunNotice): Promise<void> {
+export async function notifyOfRun(file: ClusterFile, notice: RunNotice): Promise<void> {
+  const { webhook } = file.notify
   if (!webhook) return
   const eventName = getRunEventName(notice.status)
   const isWanted = isUnplannedPause(notice)
     ? webhook.on.includes('failure') || webhook.on.includes(eventName)
     : webhook.on.includes(eventName) && listRollouts(notice.plan).length > 0
   if (!isWanted) return
-  const options = { environment: process.env, retryPolicy: defaultRetryPolicy, proxy }
+  const options = { environment: process.env, retryPolicy: defaultRetryPolicy, proxy: file.proxy, file }
   const { trouble } = await sendWebhook(webhook, buildRunMessage(notice), options)
   if (trouble !== undefined) writeStderr(`Warning: the webhook was not notified: ${trouble}\n`)
 }

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
+import { quoteCommandOutput } from '../../base/text/command-output.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
@@ -42,7 +43,7 @@ async function runHook(
   const howHookEndedText = timeoutSignal.aborted
     ? `was ended after ${timeLimit} (hooks.timeLimit)`
     : `has ended with exit ${exit}`
-  const describe = (line: string): string => `${howHookEndedText}.${line && ` Its last output: ${line}`}`
+  const describe = (line: string): string => `${howHookEndedText}.${quoteCommandOutput(line)}`
   const shownLine = lastLine.length > shownLineLength ? `${lastLine.slice(0, shownLineLength)}…` : lastLine
   return { text: describe(shownLine), wholeText: describe(lastLine) }
 }

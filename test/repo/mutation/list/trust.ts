@@ -291,6 +291,14 @@ export const trustMutations: readonly Mutation[] = [
     tests: ['test/unit/base/redact-secrets.test.ts'],
   },
   {
+    name: 'secrets/command-output',
+    rule: 'The output of hooks and commands is in nothing that is sent or exported.',
+    file: 'src/base/text/command-output.ts',
+    find: 'return index === -1 ?',
+    replace: 'return true ?',
+    tests: ['test/security/command-output.test.ts'],
+  },
+  {
     name: 'secrets/support-known',
     rule: "The cluster file's secrets are removed from the archive of `support`.",
     file: 'src/base/text/redact-secrets.ts',

@@ -455,7 +455,7 @@ test('a single server that comes back empty from a failed command is stopped too
   await expect(perform()).rejects.toThrow(/not 3.9.5$/)
   expect(wasStopped()).toBe(false)
   member(1).zxid = '0x6'
-  await expect(perform()).rejects.toThrow('has then started without its data, and is stopped')
+  await expect(perform()).rejects.toThrow('has started without its data, and is stopped')
   expect(wasStopped()).toBe(true)
 })
 
