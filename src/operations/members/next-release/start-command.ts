@@ -69,14 +69,18 @@ function listEntriesOfWord(path: string): readonly string[] {
   return jarFolders.map(folder => `${resolve(dirname(path), folder)}/*.jar`)
 }
 
-/** A script lists the jars again at each start. So the folder of a jar with a release in its name counts too. */
+/**
+ * The scripts of Apache and Kafka list a folder at each start, and leave `bin/..` in the paths. Any other class path may
+ * name one jar of several, so its folder counts only once that jar is gone.
+ */
 function listEntriesOfProcess(process: ZookeeperProcess | undefined): readonly string[] {
   if (!process) return []
-  const entries = listClassPath(process)
-    .filter(isJarOrWildcard)
-    .map(entry => resolve(process.cwd, entry))
-  const releaseJars = entries.filter(entry => /\/zookeeper-\d[^/]*\.jar$/.test(entry))
-  return [...new Set([...releaseJars.map(jar => `${dirname(jar)}/*.jar`), ...entries])]
+  const classPath = listClassPath(process).filter(isJarOrWildcard)
+  const entries = classPath.map(entry => resolve(process.cwd, entry))
+  const releaseJars = classPath.filter(entry => /(^|\/)zookeeper-\d[^/]*\.jar$/.test(entry))
+  const folders = releaseJars.map(jar => `${dirname(resolve(process.cwd, jar))}/*.jar`)
+  const listsFolders = releaseJars.some(jar => jar.includes('bin/../'))
+  return listsFolders ? [...folders, ...entries] : [...entries, ...folders]
 }
 
 /** Debian's init script and its zkServer.sh take the class path from /etc/zookeeper/conf/environment. */

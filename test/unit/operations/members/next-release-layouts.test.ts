@@ -140,6 +140,14 @@ test("of two releases in one folder, zkServer.sh takes the one whose name is las
   expect(await read({ command: '@/zk/bin/zkServer.sh start' })).toEqual(['3.9.7'])
 })
 
+test('a script that names one jar of several keeps it', async () => {
+  const { root, read } = await createHost()
+  copyFileSync(join(root, 'fat.jar'), join(root, 'zk/lib/zookeeper-3.9.7.jar'))
+
+  expect(await read({ command: '@/start.sh', classPath: '@/zk/lib/zookeeper-3.9.5.jar' })).toEqual(['unchanged'])
+  expect(await read({ command: '@/start.sh' })).toEqual(['3.9.7'])
+})
+
 test('a jar without a release in its name is fine until it is overwritten', async () => {
   const { root, read } = await createHost()
   const start = { command: '/usr/bin/java -cp @/fat.jar Main' }
