@@ -1,7 +1,7 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
 import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
 import { formatDuration } from '../base/text/durations.ts'
-import { atThisGate, fillInGateId, listFailures } from '../plan/override.ts'
+import { atThisGate, fillInGateId, findOverrideBan, listFailures } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { NoAnswerError, type PollCountdown, startPollCountdown } from './countdown.ts'
 import { getRunInfo, type RunDriver } from './driver.ts'
@@ -124,9 +124,9 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
 }
 
-function isAccepted({ id, noOverride }: Gate, verdict: CheckVerdict, { accepted }: RunState): boolean {
-  const failures = listFailures(id, verdict)
-  return noOverride === undefined && failures.length > 0 && failures.every(name => accepted.has(name))
+function isAccepted(gate: Gate, verdict: CheckVerdict, { accepted }: RunState): boolean {
+  const failures = listFailures(gate.id, verdict)
+  return !findOverrideBan(gate, verdict) && failures.length > 0 && failures.every(name => accepted.has(name))
 }
 
 async function runCheck<C extends CheckData>(

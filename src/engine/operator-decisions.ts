@@ -1,5 +1,6 @@
 // Validates an operator's decisions about a paused run (override, resolve, hold, release) and turns them into events.
 import { suggest } from '../base/text/suggestion.ts'
+import { findOverrideBan } from '../plan/override.ts'
 import { listActions, type NodeName, type PartId } from '../plan/types.ts'
 import { RunRefusedError } from './errors.ts'
 import type { RunEvent } from './events.ts'
@@ -13,7 +14,8 @@ export function createOverrideGateEvent(state: RunState, gateId: PartId, userNam
   const hooks = listActions(state.plan).flatMap(action => ('hook' in action ? action.hook : []))
   const isWaiver = [...hooks, ...Object.keys(state.plan.hooks ?? {})].some(hook => gateId === `hooks.${hook}`)
   if (!gate && !isWaiver) throw new RunRefusedError(`Run ${state.run} has no gate ${gateId}.`, suggestOverrides(state))
-  if (gate?.noOverride !== undefined) throw new RunRefusedError(`${gateId} can't be overridden: ${gate.noOverride}.`)
+  const ban = findOverrideBan(gate, state.gates.get(gateId)?.verdict)
+  if (ban) throw new RunRefusedError(`${gateId} can't be overridden: ${ban}.`)
   return { event: 'overridden', part: gateId, by: userName, reason: requireReason(reason) }
 }
 
@@ -79,7 +81,7 @@ function requireReason(operatorReason: string): string {
 }
 
 function suggestOverrides({ gates: gateStates, plan }: RunState): string[] {
-  return [...gateStates].flatMap(([gateId, { is: status }]) =>
-    status === 'unwell' && findGate(plan, gateId)?.noOverride === undefined ? [`--override ${gateId}`] : [],
+  return [...gateStates].flatMap(([gateId, { is: status, verdict }]) =>
+    status === 'unwell' && !findOverrideBan(findGate(plan, gateId), verdict) ? [`--override ${gateId}`] : [],
   )
 }

@@ -7,7 +7,7 @@ import {
   type Suggestion,
   shell,
 } from '../base/text/suggestion.ts'
-import { type CheckVerdict, hookNames, listDifferences } from './types.ts'
+import { type CheckVerdict, type Gate, hookNames, listDifferences } from './types.ts'
 
 /** Returns the fields of a verdict whose failures another gate must ask about again. */
 export const atThisGate = (differences: readonly string[]) => ({ differences, isLocal: true }) as const
@@ -17,6 +17,12 @@ export function listFailures(gateId: string, verdict: CheckVerdict | undefined):
   const names = verdict ? listDifferences(verdict) : []
   return verdict?.differences && !verdict.isLocal ? names : names.map(name => `${gateId}: ${name}`)
 }
+
+/** Returns why this verdict of the gate can't be overridden, if that is so. */
+export const findOverrideBan = (
+  gate: Pick<Gate, 'noOverride'> | undefined,
+  verdict: CheckVerdict | undefined,
+): string | undefined => (verdict?.isUnproven ? undefined : gate?.noOverride)
 
 export const buildGateOverrideCommand = (gateId: string): ShellCommand =>
   shell`dcosctl run resume --override ${gateId} --reason '…'`

@@ -28,6 +28,8 @@ export interface Risk {
 export const endNewerTasksRisk = 'end-newer-tasks'
 /** Restore a path without the znodes that dcosctl may not read. */
 export const unreadableZnodesRisk = 'unreadable-znodes'
+/** Undo a restore from files that are known to lack transactions. */
+export const incompleteCopyRisk = 'incomplete-copy'
 export const appOutageRisk = 'app-outage'
 /** @param service the id of an app or pod, or the name of a framework */
 export const getAppOutageRisk = (service: string): string => `${appOutageRisk}:${service}`

@@ -363,6 +363,8 @@ const verdictFieldsSchema = z.object({
   extraSeconds: z.number().exactOptional(),
   /** Set if waiting can't help, so that the run pauses at once. */
   isFinal: z.literal(true).exactOptional(),
+  /** Set if the failure is only suspected. It can then be overridden, even at a gate with `noOverride`. */
+  isUnproven: z.literal(true).exactOptional(),
   /** Set if the lane's node takes no work, and so proves nothing as a canary. */
   isIdle: z.literal(true).exactOptional(),
   /** Set if a node of the plan has another id now. Once the gate has passed, the run knows it by that id. */

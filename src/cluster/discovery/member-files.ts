@@ -9,7 +9,7 @@ import { errorMessage, OperationError } from '../../base/errors.ts'
 import { ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
 import type { ZookeeperServerState } from '../../clients/zookeeper/session/four-letter.ts'
 import { NoRoomError } from '../../formats/spill-file.ts'
-import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
+import { countInEpoch, maxZxid } from '../../formats/zookeeper/choose-files.ts'
 import { formatDamageNotes, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
@@ -23,6 +23,8 @@ import {
   withKeptCopy,
 } from '../../formats/zookeeper/kept-copy.ts'
 import { loadTreeLikeServer } from '../../formats/zookeeper/loaded-tree.ts'
+import { findSignOfMissingLog } from '../../formats/zookeeper/missing-log.ts'
+import { getTickMs } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { compareWithServedZnodes, findChangeMissingIn, type ServedZnodeComparison } from './served-znodes.ts'
@@ -40,6 +42,10 @@ export type FilesVerdict = (
   readonly mayBeServed?: boolean
   /** Set if the tree is not the leader's. A restore refuses such files, even if the member serves that tree. */
   readonly digestMismatch?: string | undefined
+  /** Set if the files have no gap, but lack the newest transactions. A slow disk may still write those. */
+  readonly endsEarly?: boolean
+  /** Set if the answer is unknown, and the files look as if a log were missing. It says why. */
+  readonly signOfMissingLog?: string | undefined
 }
 
 interface FilesQuery {
@@ -63,6 +69,32 @@ export const smallCopyBytes = 16 * 1024 * 1024
 /** A follower may apply a transaction before it has logged it, and a copy may end within a write. */
 const settleMs = 1000
 
+/** Exhibitor's settings on DC/OS, and those of ZooKeeper's sample. */
+const usualSyncLimitMs = 5 * 2000
+const maxSyncLimitMs = 10 * 60_000
+
+/** Returns how long a member's disk may take for a transaction, before its leader gives it up. */
+function getSyncLimitMs({ ctx, member }: Subject): number {
+  const settings = ctx.setupAtLogin?.get(member)?.settings
+  const limitMs = settings ? Number(settings.get('syncLimit')) * getTickMs(settings) : 0
+  return limitMs > 0 ? Math.min(limitMs, maxSyncLimitMs) : usualSyncLimitMs
+}
+
+/** Looks again at growing intervals while the logs are late. The last look begins when `syncLimit` is over. */
+async function lookAgainWhileLate<T>(
+  subject: Subject,
+  look: () => Promise<T>,
+  isLate: (result: T) => boolean,
+): Promise<T> {
+  const deadlineMs = performance.now() + getSyncLimitMs(subject)
+  for (let waitMs = settleMs; ; waitMs *= 2) {
+    const leftMs = deadlineMs - performance.now()
+    await pause(Math.max(0, Math.min(waitMs, leftMs)), undefined, { signal: subject.signal })
+    const result = await look()
+    if (leftMs <= waitMs || !isLate(result)) return result
+  }
+}
+
 /** Says whether the member would serve the same tree after a restart: yes, no or unknown. */
 export async function checkMemberFiles(
   ctx: ClusterContext,
@@ -74,10 +106,19 @@ export async function checkMemberFiles(
     const subject = { ctx, member, servedZxid, signal }
     const verdict = await judgeCopy(subject, copy)
     if (verdict.summary?.exactAt !== undefined) return verdict
-    await pause(settleMs, undefined, { signal })
-    const { summary: secondSummary, ...secondVerdict } = await judgeCopy(
-      verdict.summary ? subject : { ...subject, servedZxid: (await fetchZookeeperState(ctx, member)).zxid },
-    ).catch((error: unknown) => toVerdict(error, signal))
+
+    // After an election, the first zxid may be in no log.
+    let asked = verdict.summary ? subject : undefined
+    const judgeAgain = async () => {
+      asked ??= { ...subject, servedZxid: (await fetchZookeeperState(ctx, member)).zxid }
+      return judgeCopy(asked).catch((error: unknown) => toVerdict(error, signal))
+    }
+    const { summary: secondSummary, ...secondVerdict } = await lookAgainWhileLate(
+      subject,
+      judgeAgain,
+      ({ endsEarly }) => endsEarly === true,
+    )
+
     // A second copy that fails refutes no gap in the first.
     if (secondVerdict.answer === 'unknown' && !secondSummary && verdict.summary?.hasGap) return verdict
     return { ...secondVerdict, ...(verdict.summary && { summary: verdict.summary }) }
@@ -102,12 +143,14 @@ async function judgeCopy(subject: Subject, given?: FilesQuery['copy']): Promise<
   // If a new leader has written nothing yet, its zxid is in no log.
   const fuzzEnd = isStartOfEpoch(servedZxid) ? 0n : servedZxid
   const source = given ?? (await copyFiles(subject))
-  const judge = (copy: DecodedHotCopy): Promise<FilesVerdict> =>
-    judgeFiles(subject, copy).then(
-      verdict => ({ ...verdict, summary: copy.summary }),
+  const judge = async (copy: DecodedHotCopy): Promise<FilesVerdict> => {
+    const verdict = await judgeFiles(subject, copy).then(
+      (judged): FilesVerdict => ({ ...judged, summary: copy.summary }),
       // After a change, the next copy has an answer. So this one must not be used.
       (error: unknown) => ({ ...toVerdict(error, signal), ...(!isChange(error) && { summary: copy.summary }) }),
     )
+    return verdict.answer === 'unknown' ? { ...verdict, signOfMissingLog: findSignOfMissingLog(copy.summary) } : verdict
+  }
   if ('names' in source)
     return judge({ summary: await decodeZookeeperFiles(source, { fuzzEnd }), openFiles: async () => lendFiles(source) })
   const isFar = (await ctx.hosts.host(member)).isFar?.()
@@ -120,11 +163,11 @@ async function judgeCopy(subject: Subject, given?: FilesQuery['copy']): Promise<
 
 const copyFiles = ({ ctx, member, signal }: Subject) => streamZookeeperHotCopy(ctx, member, { signal, anyEpoch: true })
 
-const isStartOfEpoch = (zxid: bigint): boolean => (zxid & 0xffff_ffffn) === 0n
+const isStartOfEpoch = (zxid: bigint): boolean => countInEpoch(zxid) === 0
 
 async function judgeFiles(subject: Subject, copy: DecodedHotCopy): Promise<FilesVerdict> {
   const { ctx, member, servedZxid } = subject
-  const { exactAt, lastZxid, hasGap, notes, digestVerdict, lastEpochJump } = copy.summary
+  const { exactAt, lastZxid, hasGap, notes, digestVerdict, epochJumps } = copy.summary
   if (exactAt === undefined) {
     const hasIntactSnapshot = copy.summary.znodesInSnapshot > 0
     if (hasGap) {
@@ -132,16 +175,18 @@ async function judgeFiles(subject: Subject, copy: DecodedHotCopy): Promise<Files
       const reason = `their logs have a gap after zxid ${formatHex(lastZxid)}`
       return { answer: 'no', reason, mayBeServed: served?.answer !== 'no' }
     }
-    if (!hasIntactSnapshot || lastZxid >= servedZxid) return { answer: 'no', reason: formatDamageNotes(notes) }
+    // A snapshot is written from memory, so it may be ahead of the logs too.
+    if (!hasIntactSnapshot || lastZxid >= servedZxid)
+      return { answer: 'no', reason: formatDamageNotes(notes), endsEarly: hasIntactSnapshot }
     // With syncEnabled=false an observer logs nothing, and gets all from the leader when it starts.
     const isObserver = (await fetchZookeeperState(ctx, member)).mode === 'observer'
     const reason = `they end at zxid ${formatHex(lastZxid)}, and it serves ${formatHex(servedZxid)}`
-    return { answer: isObserver ? 'unknown' : 'no', reason }
+    return isObserver ? { answer: 'unknown', reason } : { answer: 'no', reason, endsEarly: true }
   }
   const digestMismatch = await findDigestMismatch(copy)
   const endsBeforeEpoch = exactAt < servedZxid
   const isProvenByDigest = digestVerdict !== 'none' && digestMismatch === undefined
-  const completeFrom = endsBeforeEpoch ? servedZxid : isProvenByDigest ? undefined : lastEpochJump
+  const completeFrom = endsBeforeEpoch ? servedZxid : isProvenByDigest ? undefined : epochJumps.at(-1)?.to
   if (completeFrom === undefined) return { answer: 'yes', digestMismatch }
   // A mismatch alone proves nothing, since the leader may be the one that has lost data.
   const verdict = await compareWithServer(subject, copy, exactAt, completeFrom)
@@ -206,11 +251,17 @@ async function findChangeMissingInNewCopy(
     withTree(await spillSecondCopy(await copyFiles(subject), first.summary), seenAt, later =>
       findChangeMissingIn(later, undated),
     )
-  return look().catch(async (error: unknown) => {
-    if (!(error instanceof CopyRaceError)) throw error
-    await pause(settleMs, undefined, { signal: subject.signal })
-    return look()
-  })
+  const lookForRace = () =>
+    look().catch((error: unknown) => {
+      if (error instanceof CopyRaceError) return error
+      throw error
+    })
+  const isRace = (result: unknown) => result instanceof CopyRaceError
+
+  const firstResult = await lookForRace()
+  const result = isRace(firstResult) ? await lookAgainWhileLate(subject, lookForRace, isRace) : firstResult
+  if (isRace(result)) throw result
+  return result
 }
 
 /** For a server that gives no session. Its count belongs to its zxid only if that has not moved since the copy. */

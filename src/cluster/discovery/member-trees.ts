@@ -20,7 +20,7 @@ import {
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { listZookeeperVoters } from '../context/kind.ts'
-import { checkMemberFiles } from './member-files.ts'
+import { checkMemberFiles, type FilesVerdict } from './member-files.ts'
 import { NoFirstFileError, streamZookeeperHotCopy } from './zookeeper-copy.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -32,6 +32,8 @@ export interface MembersWithSameTree extends MembersWithSameData {
 export interface TreeComparison extends MemberComparison {
   /** The tree of each group, in the order of `groups`. */
   readonly trees: readonly MembersWithSameTree[]
+  /** True if the files of some members lack data or look so, and those of no other are known to be complete. */
+  readonly isOnlyInMemory: boolean
 }
 
 /** The memory for all members' files together, where the temporary folder has no room for them. */
@@ -75,14 +77,16 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
   const { serving, silent, zxid } = await queryServers(ctx, names)
   const toFailure = (error: unknown) => ({ why: errorMessage(error), isRace: false })
   const incomplete: UncomparedMember[] = []
+  const verdicts: FilesVerdict[] = []
   const loadTree = async (served: (typeof serving)[number], copy: ZookeeperDataFiles) => {
     const verdict = await checkMemberFiles(ctx, served.name, { served, copy, signal })
+    verdicts.push(verdict)
     if (verdict.answer === 'no') {
       incomplete.push({ name: served.name, reason: verdict.reason })
       // If it may serve their tree, that is compared, but has no vote.
       if (!verdict.mayBeServed) return { why: verdict.reason, isRace: false }
     }
-    return loadTreeLikeServer(copy, zxid).catch(toFailure)
+    return loadTreeLikeServer(copy, zxid)
   }
   // All copies begin now. They are fetched in turn, so that one tree is built while the next copy arrives.
   let previousCopy: Promise<unknown> = Promise.resolve()
@@ -108,7 +112,7 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
   for (const { served, copying } of copies) {
     const { name, version: serverVersion } = served
     const files = await copying
-    const loaded = 'why' in files ? files : await loadTree(served, files)
+    const loaded = 'why' in files ? files : await loadTree(served, files).catch(toFailure)
     if ('why' in loaded) {
       if ('close' in files) files.close?.()
       failedTreeLoads.push({ name, ...loaded })
@@ -136,6 +140,9 @@ async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], sign
   const [mainGroup, ...otherGroups] = sortedGroups
   const comparison: TreeComparison = {
     trees: sortedGroups,
+    isOnlyInMemory:
+      (incomplete.length > 0 || verdicts.some(({ signOfMissingLog }) => signOfMissingLog)) &&
+      !verdicts.some(({ answer }) => answer === 'yes'),
     groups: sortedGroups.map(({ members }) => members),
     hasMajority: isMajorityGroup(votingGroups[0], voters),
     differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => describeGroup(group, mainGroup))) : [],

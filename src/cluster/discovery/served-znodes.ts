@@ -4,7 +4,14 @@
 import { InFlightRequestLimiter } from '../../clients/zookeeper/batch/active-requests.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../clients/zookeeper/batch/protocol.ts'
-import { readAclVersion, readChildCount, readCzxid, readMzxid, readPzxid } from '../../clients/zookeeper/batch/stat.ts'
+import {
+  readAclVersion,
+  readChildCount,
+  readCreatedChildCount,
+  readCzxid,
+  readMzxid,
+  readPzxid,
+} from '../../clients/zookeeper/batch/stat.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../../clients/zookeeper/session/errors.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import type { JuteReader } from '../../formats/zookeeper/jute.ts'
@@ -36,6 +43,9 @@ interface Span {
   readonly completeFrom: bigint
 }
 
+/** Returns the number of the next sequential child, in the 31 bits that a client can see. */
+const getCounter = ({ cversion }: Znode): number => cversion & 0x7fff_ffff
+
 /** @throws ZooKeeperError if the connection is lost */
 export async function compareWithServedZnodes(
   client: BatchClient,
@@ -66,7 +76,8 @@ export async function compareWithServedZnodes(
   const askStat = (key: string, onStat: (stat: Buffer | undefined) => void) =>
     ask(opCodes.exists, key, reader => onStat(reader?.bytes.subarray(reader.pos, reader.end)))
 
-  function compare(key: string, { czxid, mzxid, aversion, children }: Znode, stat: Buffer | undefined): void {
+  function compare(key: string, znode: Znode, stat: Buffer | undefined): void {
+    const { czxid, mzxid, aversion, children } = znode
     if (!stat || readCzxid(stat) > upTo) undated.set(key, { czxid, aclVersion: undefined })
     else if (readCzxid(stat) !== czxid || (readMzxid(stat) <= upTo && readMzxid(stat) !== mzxid))
       differ(key, 'is older in them')
@@ -76,6 +87,12 @@ export async function compareWithServedZnodes(
       if (readPzxid(stat) > upTo) childrenOfBusyParents.set(key, new Set())
       else if (readChildCount(stat) !== children)
         differ(key, `has ${children} children in them, and ${readChildCount(stat)} on the server`)
+      // A server of 3.4 that has started from a fuzzy snapshot may count less than its files. That loses nothing.
+      else if (readCreatedChildCount(stat) > getCounter(znode))
+        differ(
+          key,
+          `has the sequence counter ${getCounter(znode)} in them, and ${readCreatedChildCount(stat)} on the server`,
+        )
     }
   }
 

@@ -11,7 +11,7 @@ import {
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { checkMemberFiles } from '../discovery/member-files.ts'
+import { checkMemberFiles, type FilesVerdict } from '../discovery/member-files.ts'
 import { isConnectionFailure, provesServiceDown } from '../discovery/outage.ts'
 import { AwaitingQuorumError, fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
@@ -34,36 +34,57 @@ async function fetchStateIfServing(ctx: ClusterContext, name: NodeName): Promise
   return state
 }
 
+interface JudgedMember {
+  readonly name: NodeName
+  readonly isLeader: boolean
+  /** Undefined if it does not serve. */
+  readonly verdict: FilesVerdict | undefined
+}
+
+async function judgeMember(ctx: ClusterContext, name: NodeName, signal: AbortSignal): Promise<JudgedMember> {
+  let served: ZookeeperServerState | undefined
+  try {
+    served = await fetchStateIfServing(ctx, name)
+  } catch (error) {
+    if (isConnectionFailure(error)) throw error
+    return { name, isLeader: false, verdict: { answer: 'unknown', reason: errorMessage(error) } }
+  }
+  if (!served) return { name, isLeader: false, verdict: undefined }
+
+  return { name, isLeader: isLeaderMode(served.mode), verdict: await checkMemberFiles(ctx, name, { served, signal }) }
+}
+
 /** Passes for a server that does not serve, since a restart may be its repair. The other gates judge that. */
 export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members }, ctx, signal) => {
-  const wanted = 'files that make the tree that is served'
   const incomplete: UncomparedMember[] = []
+  const suspect: UncomparedMember[] = []
   const doubts: string[] = []
   const seen: string[] = []
   let leader: NodeName | undefined
   for (const name of members) {
-    const verdict = await fetchStateIfServing(ctx, name).then(
-      served => {
-        if (served && isLeaderMode(served.mode)) leader = name
-        return served && checkMemberFiles(ctx, name, { served, signal })
-      },
-      (error: unknown) => {
-        if (isConnectionFailure(error)) throw error
-        return { answer: 'unknown', reason: errorMessage(error) } as const
-      },
-    )
-    if (verdict?.answer === 'no') incomplete.push({ name, reason: verdict.reason })
-    else if (verdict?.answer === 'unknown')
-      doubts.push(`the files of ${name} could not be compared with the tree that it serves: ${verdict.reason}`)
-    else seen.push(verdict ? `${name} has them` : `${name} does not serve`)
+    const { isLeader, verdict } = await judgeMember(ctx, name, signal)
+    if (isLeader) leader = name
+
+    if (!verdict) seen.push(`${name} does not serve`)
+    else if (verdict.answer === 'yes') seen.push(`${name} has them`)
+    else if (verdict.answer === 'no') incomplete.push({ name, reason: verdict.reason })
+    else if (verdict.signOfMissingLog)
+      suspect.push({ name, reason: `${verdict.signOfMissingLog}, and they could not be compared: ${verdict.reason}` })
+    else doubts.push(`the files of ${name} could not be compared with the tree that it serves: ${verdict.reason}`)
   }
-  if (incomplete.length === 0)
+
+  const wanted = 'files that make the tree that is served'
+  const repair = (lacking: readonly UncomparedMember[]) => afterAbandoningRun(suggestRewritingFiles(lacking, leader))
+  if (incomplete.length > 0)
+    return { well: false, saw: formatIncompleteFiles(incomplete), wanted, remedy: repair(incomplete) }
+  if (suspect.length > 0)
     return {
-      well: true,
-      saw: [...seen, ...doubts].join('; '),
+      well: false,
+      isUnproven: true,
+      saw: suspect.map(({ name, reason }) => `ZooKeeper's files on ${name} may lack a log (${reason})`).join('; '),
       wanted,
-      ...(doubts[0] && { warning: doubts.join('; ') }),
+      remedy: repair(suspect),
+      differences: suspect.map(({ name }) => `files on ${name} that may lack a log`),
     }
-  const remedy = afterAbandoningRun(suggestRewritingFiles(incomplete, leader))
-  return { well: false, saw: formatIncompleteFiles(incomplete), wanted, remedy }
+  return { well: true, saw: [...seen, ...doubts].join('; '), wanted, ...(doubts[0] && { warning: doubts.join('; ') }) }
 }

@@ -44,6 +44,11 @@ export function isNextZxid(previousZxid: bigint, nextZxid: bigint): boolean {
   return nextZxid === previousZxid + 1n || (nextZxid >> 32n > previousZxid >> 32n && (nextZxid & 0xffff_ffffn) === 1n)
 }
 
+export const getEpoch = (zxid: bigint): bigint => zxid >> 32n
+
+/** Returns the number of transactions in the epoch, up to this one. It is 0 for a leader that has written nothing. */
+export const countInEpoch = (zxid: bigint): number => Number(zxid & 0xffff_ffffn)
+
 export function minZxid(zxid: bigint, otherZxid: bigint): bigint {
   if (zxid < otherZxid) return zxid
   return otherZxid

@@ -7,7 +7,7 @@ import { maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
 import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-tracker.ts'
-import { LogChainReader, type TransactionLogContinuity } from './follow-logs.ts'
+import { type EpochJump, LogChainReader } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
 import { type LastingZnodeCounts, LastingZnodeTracker } from './lasting-znodes.ts'
 import { applyTransaction } from './replay.ts'
@@ -34,7 +34,7 @@ export interface ZookeeperArchiveSummary {
   readonly exactAt: bigint | undefined
   /** True if transactions are known to be missing after `lastZxid`. */
   readonly hasGap: boolean
-  readonly lastEpochJump: TransactionLogContinuity['lastEpochJump']
+  readonly epochJumps: readonly EpochJump[]
   readonly digestVerdict: DigestVerdict
   readonly notes: readonly DamageNote[]
 }
@@ -168,7 +168,7 @@ async function decodeInOrder(
     transactionCount: logsResult?.recordCount ?? 0,
     exactAt: logsResult && logsResult.end !== 'broken' && !logsBreakOff && lastZxid >= end ? lastZxid : undefined,
     hasGap: logsResult?.end === 'broken',
-    lastEpochJump: logsResult?.lastEpochJump,
+    epochJumps: logsResult?.epochJumps ?? [],
     digestVerdict: digestTracker?.verdict ?? 'none',
     notes,
   }

@@ -7,6 +7,14 @@ import { RecentTransactions } from './recent-transactions.ts'
 import type { Transaction } from './transaction.ts'
 import { decodeTransactionLog, type LogEnd, type LogRecord } from './transaction-log.ts'
 
+/** Where the logs go on in a later epoch. What lay between may be lost, and no zxid would show it. */
+export interface EpochJump {
+  readonly from: bigint
+  readonly to: bigint
+  /** Only between two files can one be missing. */
+  readonly beginsFile: boolean
+}
+
 export interface TransactionLogContinuity {
   /** The last transaction reached without a gap, or the zxid of the base. */
   readonly lastZxid: bigint
@@ -19,8 +27,7 @@ export interface TransactionLogContinuity {
    * copy of a live one or was not read to its end, or no log reaches the base. `broken`: something is missing.
    */
   readonly end: 'clean' | 'open' | 'broken'
-  /** The last transaction that begins an epoch. The end of the one before may be lost, and no zxid would show it. */
-  readonly lastEpochJump: bigint | undefined
+  readonly epochJumps: readonly EpochJump[]
   readonly needsZk35: boolean
   /** True if the logs reach a transaction that is too late to be partly in the snapshot, going by `settledAfter`. */
   readonly isPastSnapshotWrite: boolean
@@ -57,11 +64,11 @@ export class LogChainReader {
   readonly #onTransaction: ((transaction: Transaction) => void) | undefined
   readonly #onRecord: ReadLogsUntilGapOptions['onRecord']
   readonly #damageNotes: DamageNote[] = []
+  readonly #epochJumps: EpochJump[] = []
   readonly #recent = new RecentTransactions()
   #lastZxid: bigint
   #lastReadZxid: bigint | undefined
   #firstZxid: bigint | undefined
-  #lastEpochJump: bigint | undefined
   #recordCount = 0
   #isZk35Plus = false
   #isPastSnapshot = false
@@ -111,7 +118,7 @@ export class LogChainReader {
       firstZxid: this.#firstZxid,
       recordCount: this.#recordCount,
       end: this.hasGap ? 'broken' : endsCleanly ? 'clean' : 'open',
-      lastEpochJump: this.#lastEpochJump,
+      epochJumps: this.#epochJumps,
       needsZk35: this.#isZk35Plus,
       isPastSnapshotWrite: this.#isPastSnapshot,
       notes: this.#damageNotes,
@@ -141,7 +148,8 @@ export class LogChainReader {
     if (zxid <= this.#baseZxid) return
     this.#firstZxid ??= zxid
     // An ensemble's first transaction is 0x100000001.
-    if (zxid !== this.#lastZxid + 1n && (this.#lastZxid !== 0n || zxid !== 0x1_0000_0001n)) this.#lastEpochJump = zxid
+    if (zxid !== this.#lastZxid + 1n && (this.#lastZxid !== 0n || zxid !== 0x1_0000_0001n))
+      this.#epochJumps.push({ from: this.#lastZxid, to: zxid, beginsFile: isFirstRecordOfFile })
     this.#lastZxid = zxid
     this.#recordCount++
     this.#isPastSnapshot ||= transaction.time > this.#settledAfterMs

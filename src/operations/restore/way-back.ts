@@ -4,6 +4,7 @@ import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
 import { getBackupStrategyForClusterKind } from '../../backup/create/backup-strategy.ts'
 import { takeBackup, takeBackupHandler } from '../../backup/create/take-backup.ts'
 import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/durations.ts'
 import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
@@ -24,6 +25,7 @@ import { type Acceptance, type ActionData, isAccepted, listTopLevelSteps, type P
 import { getNameOfBackupBeforeRestore } from '../../store/manifest.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
+import { stopsOnlyCopy } from './zookeeper/only-in-memory.ts'
 
 export const noWayBackRisk = 'no-way-back'
 
@@ -38,12 +40,17 @@ export interface BackupFirstRequest {
 
 const noteNoWayBack = (description: string) => riskNote({ name: noWayBackRisk, description, extent: 1 })
 
+/** For a tree that no member has on disk. The restore is an emergency, so it does not wait long. */
+const fromMemory = { back: { only: 'path:/', how: 'mirror' }, fromMemoryWithin: 120 } as const
+
 /** Returns the plan with a backup before its first step, if it needs one. It goes to the store of `ctx`. */
 export async function withBackupFirst(
   ctx: ClusterContext,
   plan: DcosPlan,
-  { back, keepVolumes, accepted }: BackupFirstRequest,
+  { keepVolumes, accepted, ...request }: BackupFirstRequest,
 ): Promise<DcosPlan> {
+  const savesMemory = stopsOnlyCopy(plan)
+  const { back } = savesMemory ? fromMemory : request
   if (!back && !(keepVolumes && (await doesZookeeperAnswer(ctx)))) return plan
   const namesNoStore = (error: unknown) => error instanceof DcosctlError && !ctx.file.store
   const store = (await ignoreMissing(ctx.store(), namesNoStore))?.where
@@ -55,9 +62,12 @@ export async function withBackupFirst(
     encryption: ctx.file.encryption ?? 'none',
     ...(back && { back }),
     ...(keepVolumes && { keepsVolumes: true }),
+    ...(savesMemory && fromMemory),
   })
   const mayFail = isAccepted(accepted, noWayBackRisk)
-  const firstWork = plan.stages.findIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
+  // What clients write between this backup and the stop is in no copy, so the new data is staged before.
+  const isWork = (kind: string) => (savesMemory ? kind === 'during' : kind !== 'gate')
+  const firstWork = plan.stages.findIndex(({ parts }) => parts.some(({ kind }) => isWork(kind)))
   if (firstWork === -1) return plan
   const backupStage = stage('way-back', 'Keep a way back', [mayFail ? optionalStep(backUp) : backUp])
   const purpose = back ? 'The result prints the command that goes back to it.' : 'It knows the newer volumes.'
@@ -109,16 +119,18 @@ export const backUpBeforeRestoreHandler: ActionHandler<'back-up-before-restore'>
   },
 
   async perform(action, ctx, stepContext) {
-    const { back, keepsVolumes } = action
+    const { back, keepsVolumes, fromMemoryWithin } = action
     const { signal, log } = stepContext
+    const timeLimit = fromMemoryWithin === undefined ? undefined : AbortSignal.timeout(fromMemoryWithin * 1000)
+    const limitedSignal = timeLimit ? AbortSignal.any([signal, timeLimit]) : signal
     const take = async (way: 'files' | 'api') =>
       takeBackup(
         toTakeBackup(action, way, await listObjects(ctx, action, way)),
         ctx,
-        { ...stepContext, run: getNameOfBackupBeforeRestore(stepContext.run) },
+        { ...stepContext, signal: limitedSignal, run: getNameOfBackupBeforeRestore(stepContext.run) },
         { run: stepContext.run, ...(back && { only: back.only }), ...(keepsVolumes && { keepsVolumes }) },
       )
-    const way = getBackupStrategyForClusterKind(ctx).defaultMethod
+    const way = timeLimit ? 'api' : getBackupStrategyForClusterKind(ctx).defaultMethod
     try {
       // A restore by path needs no access to the files, so the account may have none.
       return await take(way).catch((error: unknown) => {
@@ -129,7 +141,9 @@ export const backUpBeforeRestoreHandler: ActionHandler<'back-up-before-restore'>
     } catch (error) {
       if (signal.aborted) throw error
       throw new DcosctlError('FAILED', {
-        what: errorMessage(error),
+        what: timeLimit?.aborted
+          ? `ZooKeeper's tree could not be saved within ${formatDuration(fromMemoryWithin ?? 0)}`
+          : errorMessage(error),
         next: [
           suggest`to do without this backup, abandon the run, and repeat its command with:  --accept ${noWayBackRisk} --reason '…'`,
         ],

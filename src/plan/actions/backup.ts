@@ -1,6 +1,7 @@
 // Schemas of the actions that take backups, and that sign and remove them.
 
 import { z } from 'zod'
+import { formatDuration } from '../../base/text/durations.ts'
 import { backupObjectKinds, backupPurposeSchema, omissionKindSchema } from '../backup-objects.ts'
 import type { Immutable } from '../types.ts'
 import { nodeNameSchema, sha256Schema, singleLineSchema, storeNameSchema, storeObjectNameSchema } from '../values.ts'
@@ -146,7 +147,14 @@ export const backupActionSchemas = [
       })
       .exactOptional(),
     keepsVolumes: z.literal(true).exactOptional(),
-  }).withTraits({ describe: action => [describeEncryption(action.encryption)] }),
+    /** Set if ZooKeeper's files lack data. The tree is then read through the API, for at most this many seconds. */
+    fromMemoryWithin: z.number().int().positive().max(3600).exactOptional(),
+  }).withTraits({
+    describe: ({ encryption, fromMemoryWithin }) => [
+      describeEncryption(encryption),
+      ...(fromMemoryWithin ? [`through ZooKeeper's API, within ${formatDuration(fromMemoryWithin)}`] : []),
+    ],
+  }),
   /**
    * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.
    */

@@ -101,6 +101,8 @@ const zookeeperImageFields = {
   config: lines.exactOptional(),
   edits: znodeEditsSchema.exactOptional(),
   room,
+  /** The members whose present files lack data that they serve. With `isAll`, none is known to have complete files. */
+  incomplete: z.strictObject({ members: z.array(nodeNameSchema), isAll: z.boolean() }).exactOptional(),
 }
 
 const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)

@@ -24,7 +24,7 @@ import { getCheckTraits } from '../../plan/checks.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../../plan/format-accepted.ts'
-import { buildGateOverrideCommand, offersOverride } from '../../plan/override.ts'
+import { buildGateOverrideCommand, findOverrideBan, offersOverride } from '../../plan/override.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import { getFailureTexts, getRunbookTraits } from '../../plan/runbooks.ts'
 import { listActions, listTopLevelSteps, type Plan } from '../../plan/types.ts'
@@ -222,9 +222,9 @@ const dangerTexts = {
 }
 
 /** Offers an override only at a real gate, and only if the steps after it can do without its condition. */
-function suggestOverride({ plan }: RunState, { part, remedy }: RunStopReason): readonly Suggestion[] {
+function suggestOverride({ plan, gates }: RunState, { part, remedy }: RunStopReason): readonly Suggestion[] {
   const gate = findGate(plan, part)
-  if (!gate || gate.noOverride !== undefined || offersOverride(remedy)) return []
+  if (!gate || findOverrideBan(gate, gates.get(part)?.verdict) || offersOverride(remedy)) return []
   const { guards, neededBy = [] } = getCheckTraits(gate.check)
   const laterSteps = listStepsAfterGate(plan, part)
   if (neededBy.some(actionName => laterSteps.some(({ action }) => action.do === actionName))) return []

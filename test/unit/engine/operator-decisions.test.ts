@@ -1,14 +1,16 @@
 // What a person says to a paused run goes into its journal with a name and a reason, or is refused.
 import { describe, expect, test } from 'vitest'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import {
   createHoldNodeEvent,
   createOverrideGateEvent,
   createReleaseNodeHoldEvent,
   createResolveStepEvent,
 } from '../../../src/engine/operator-decisions.ts'
+import type { CheckVerdict } from '../../../src/plan/types.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, serves, stage, upgradeOf } from './plans.ts'
-import { Workstation } from './workstation.ts'
+import { type Disk, Workstation } from './workstation.ts'
 
 async function paused() {
   const cluster = new FakeCluster(['m1', 'm2', 'm3'])
@@ -32,6 +34,26 @@ test('what fits is an event with a name and a reason', async () => {
     as: 'done',
   })
   expect(createHoldNodeEvent(state, 'm1', 'ann', 'its disk')).toMatchObject({ event: 'held', node: 'm1' })
+})
+
+test.for([
+  [true, 'finished'],
+  [false, 'paused'],
+] as const)('a gate without an override has one for a suspicion; still unproven: %s', async ([isUnproven, run]) => {
+  const disk: Disk = []
+  const workstation = new Workstation(new FakeCluster(['m1']), disk)
+  const failure = { well: false, saw: 'a log may be missing', wanted: '' } as const
+  const portsFor = (verdict: CheckVerdict) => ({
+    ...workstation.ports,
+    checkers: { ...workstation.ports.checkers, serves: async () => verdict },
+  })
+  const suspicion = { ...failure, isUnproven: true } as const
+  const guarded = plan(stage('only', { ...serves('m1'), noOverride: 'it has the last copy' }))
+  await executePlan(guarded, 'run-1', portsFor(suspicion))
+
+  disk.push(createOverrideGateEvent(workstation.state, 'm1/serves', 'ann', 'seen'))
+
+  expect(await executeResumedRun(workstation.state, portsFor(isUnproven ? suspicion : failure))).toMatchObject({ run })
 })
 
 describe('refused is', () => {

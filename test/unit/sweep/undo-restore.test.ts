@@ -3,12 +3,13 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
-import { sortKeptCopies } from '../../../src/operations/restore/zookeeper/kept-data.ts'
 import * as lockZnodes from '../../../src/operations/restore/zookeeper/lock-znodes.ts'
 import { planUndoOfRestore } from '../../../src/operations/restore/zookeeper/plan-undo.ts'
+import { listMissingAcceptances } from '../../../src/plan/consent.ts'
 import { unless } from '../../utils/needs.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
 import { ensembleUnavailable } from '../clients/zookeeper/ensemble.ts'
+import { logFile } from '../formats/zookeeper/write-files.ts'
 import { realServer } from '../operations/restore/subtree/real-tree.ts'
 import { Faults, runOf } from './faults.ts'
 import {
@@ -26,22 +27,6 @@ import {
 
 const [first, second, third] = ['2026-11-21T030000Z-0001', '2026-11-21T040000Z-0002', '2026-11-21T050000Z-0003']
 const kept = (epoch = 5) => `${root}/.dcosctl-restore-${first}/old/snapshot/snapshot.${epoch}00000000`
-
-test('an election prefers a voter, then the epoch, then the zxid; of equals, the majority counts', () => {
-  const copy = (node: string, epoch: bigint, zxid: bigint, sha256 = node) => ({ node, epoch, zxid, sha256 })
-  const copies = [
-    copy('observer', 9n, 9n),
-    copy('old', 1n, 8n),
-    copy('odd', 2n, 5n),
-    copy('behind', 2n, 4n),
-    copy('a', 2n, 5n, 'x'),
-    copy('b', 2n, 5n, 'x'),
-  ]
-
-  const sorted = sortKeptCopies(copies, ['old', 'odd', 'behind', 'a', 'b'])
-
-  expect(sorted.map(({ node }) => node)).toEqual(['a', 'b', 'odd', 'behind', 'old', 'observer'])
-})
 
 describe('a restore', unless(ensembleUnavailable), () => {
   const server = realServer()
@@ -89,6 +74,30 @@ describe('a restore', unless(ensembleUnavailable), () => {
     expect(world.master('m1').read(`${dataDir}/version-2/currentEpoch`)).toBe(String(7 + 256 + 256))
     await runOf(await planUndo(undo), third).start(open())
     expect(world.serves('today', 'yesterday')).toEqual(Array(3).fill('yesterday'))
+  })
+
+  test('is undone from the copy that has all transactions, and from another only with consent', async () => {
+    const world = await worldOf(3)
+    const { planUndo } = await restore(world)
+    const keptLogs = `${root}/.dcosctl-restore-${first}/old/transactions`
+    const keepLog = (node: string, zxid: bigint) =>
+      writeFileSync(
+        world.master(node).path(`${keptLogs}/log.${zxid.toString(16)}`),
+        logFile([{ session: zxid, zxid, time: 1, type: -10, body: Buffer.alloc(4) }], 8192),
+      )
+    keepLog('m3', 0x6_0000_0001n)
+    for (const node of ['m1', 'm2', 'm3']) {
+      keepLog(node, 0x7_0000_0001n)
+      writeFileSync(world.master(node).path(kept().replace(/[^/]+$/, 'currentEpoch')), '7')
+    }
+
+    const plan = await planUndo()
+    expect(noteTexts(plan).join('\n')).toMatch(/data that m3 had.*m1 lacks transactions.*m2 lacks transactions/s)
+    expect(listMissingAcceptances(plan)).not.toContain('incomplete-copy')
+
+    // Now each copy lacks what another has.
+    keepLog('m1', 0x5_0000_0002n)
+    expect(listMissingAcceptances(await planUndo())).toContain('incomplete-copy')
   })
 
   test('is not undone with changed data, without a copy, or in another cluster than it was', async () => {

@@ -6,6 +6,7 @@ import type { RunState } from '../../../engine/state.ts'
 import { type RestoredDataKind, restoredDataKindSchema } from '../../../plan/actions/restore.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
 import { type DuringBlock, listTopLevelParts } from '../../../plan/types.ts'
+import { stopsOnlyCopy } from '../zookeeper/only-in-memory.ts'
 import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from './swap-targets.ts'
 
 /** Returns the lines of the explanation, or none if the run swaps no data. */
@@ -18,6 +19,7 @@ export function describeSwapOutcome(runState: RunState): readonly Suggestion[] {
   if (blocks.get(duringBlock.id) === 'open') return ['Services that were stopped for the restore may still be stopped.']
   if (!isRestored(runState, duringBlock, step.id)) return ['The old data is in use, unchanged.']
   const { swapEffect: swapPurpose, keepsZookeeperData } = getRunbookTraits(plan)
+  if (stopsOnlyCopy(plan)) return ["The restored data is in use. The servers' old files lack data."]
   if (keepsZookeeperData)
     return [
       `The restored data is in use. Each server keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}*, in ZooKeeper's folders.`,

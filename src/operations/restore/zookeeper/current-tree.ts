@@ -3,6 +3,7 @@
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
 import { compareMemberTrees, type MembersWithSameTree } from '../../../cluster/discovery/member-trees.ts'
+import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import {
   formatDisagreement,
   hasDivergedMembers,
@@ -15,6 +16,7 @@ export interface CurrentMemberZnodeTrees {
   readonly trees: readonly MembersWithSameTree[]
   readonly disagreement: string | undefined
   readonly unread: UnreadableMembers | undefined
+  readonly incomplete: ZookeeperImageAction['incomplete']
 }
 
 /** Reads the trees of all members, because any single one may be the one that has lost data. */
@@ -30,8 +32,11 @@ export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<
   const { trees } = readsOneMember ? await compareMemberTrees(ctx, [bestMember]) : compared.fromFiles
   const unread = memberNames.filter(name => !trees.some(({ members }) => members.includes(name)))
   const reason = [...compared.fromFiles.notCompared, ...compared.notCompared].find(({ name }) => unread.includes(name))
+  const members = (compared.fromFiles.incomplete ?? []).map(({ name }) => name)
+  const isAll = compared.fromFiles.isOnlyInMemory
   return {
     trees,
+    incomplete: isAll || members.length > 0 ? { members, isAll } : undefined,
     disagreement: hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined,
     unread: reason && { members: unread, reason: reason.reason },
   }

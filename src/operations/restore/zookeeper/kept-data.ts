@@ -7,9 +7,12 @@ import { OperationError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { maxHeldBytes, sameData } from '../../../cluster/discovery/member-trees.ts'
 import { streamZookeeperHotCopy } from '../../../cluster/discovery/zookeeper-copy.ts'
+import { getEpoch } from '../../../formats/zookeeper/choose-files.ts'
 import { formatDamageNotes } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { decodeZookeeperArchive } from '../../../formats/zookeeper/decode-archive.ts'
+import type { EpochJump } from '../../../formats/zookeeper/follow-logs.ts'
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { spillZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { fingerprintTree } from '../../../formats/zookeeper/znode-digest.ts'
@@ -27,6 +30,11 @@ export interface KeptCopy {
   /** That of the last leader which the server has followed. 0 for a single server. */
   readonly epoch: bigint
   readonly zxid: bigint
+  /** When its last transaction was made, if its logs have one. */
+  readonly lastTimeMs: number | undefined
+  readonly epochJumps: readonly EpochJump[]
+  /** Of each epoch, the highest zxid that it shows. */
+  readonly seenZxids: readonly bigint[]
   /** Is the same for the same znodes. */
   readonly sha256: string
   readonly largestZnode: LargestZnode
@@ -56,11 +64,27 @@ export async function readKeptCopy(
   )
   const files = await spillZookeeperArchive(stream, maxHeldBytes / ctx.file.masters.length)
   try {
-    const { exactAt: zxid, notes, largestZnode } = result()
+    const { exactAt: zxid, notes, largestZnode, epochJumps } = result()
     if (zxid === undefined) throw new DamagedCopyError(`its files are incomplete: ${formatDamageNotes(notes)}`)
     const { state: tree } = await buildKeptTree({ files: { ...files, close() {} }, zxid })
-    const fingerprint = await fingerprintTree(tree, sameData).finally(() => tree.close())
-    return { node, files, zxid, largestZnode, epoch: await readEpoch(files), sha256: hash('sha256', fingerprint) }
+    try {
+      const sha256 = hash('sha256', await fingerprintTree(tree, sameData))
+      const seenZxids = await listSeenZxids(tree, [...epochJumps.map(({ from }) => from), zxid])
+      const { lastTimeMs } = tree
+      return {
+        node,
+        files,
+        zxid,
+        largestZnode,
+        epoch: await readEpoch(files),
+        sha256,
+        lastTimeMs,
+        epochJumps,
+        seenZxids,
+      }
+    } finally {
+      tree.close()
+    }
   } catch (error) {
     files.close?.()
     throw error
@@ -84,17 +108,14 @@ async function readEpoch(files: ZookeeperDataFiles): Promise<bigint> {
   throw new DamagedCopyError('its currentEpoch holds no number')
 }
 
-/** Sorts like an election (apache/zookeeper FastLeaderElection). Of equal candidates, those of the majority are first. */
-export function sortKeptCopies<C extends Pick<KeptCopy, 'node' | 'epoch' | 'zxid' | 'sha256'>>(
-  copies: readonly C[],
-  voters: readonly NodeName[],
-): readonly C[] {
-  const countAlike = ({ sha256 }: C) => copies.filter(copy => copy.sha256 === sha256).length
-  return copies.toSorted(
-    (a, b) =>
-      Number(voters.includes(b.node)) - Number(voters.includes(a.node)) ||
-      Number(b.epoch - a.epoch) ||
-      Number(b.zxid - a.zxid) ||
-      countAlike(b) - countAlike(a),
-  )
+/** A znode's stat names the transactions that have made it, also those that only a snapshot holds. */
+async function listSeenZxids(tree: DataTree, zxidsOfLogs: readonly bigint[]): Promise<readonly bigint[]> {
+  const highestByEpoch = new Map<bigint, bigint>()
+  const see = (zxid: bigint) => {
+    if (zxid > (highestByEpoch.get(getEpoch(zxid)) ?? 0n)) highestByEpoch.set(getEpoch(zxid), zxid)
+  }
+  zxidsOfLogs.forEach(see)
+  for await (const batch of tree.parentsFirst(() => false))
+    for (const [, { czxid, mzxid, pzxid }] of batch) [czxid, mzxid, pzxid].forEach(see)
+  return [...highestByEpoch.values()]
 }

@@ -11,18 +11,19 @@ import { getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/con
 import { fetchAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import { NoFirstFileError } from '../../../cluster/discovery/zookeeper-copy.ts'
 import type { RunState } from '../../../engine/state.ts'
-import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
 import { changeNote, type Note, warningNote } from '../../../plan/notes.ts'
+import { incompleteCopyRisk, riskNote } from '../../../plan/risks.ts'
 import { listActions, listChecks } from '../../../plan/types.ts'
 import type { VolumeGuard } from '../../../plan/volumes.ts'
 import type { RestoreOptions } from '../options.ts'
 import { listDeactivatedForVolumes } from '../outcome.ts'
 import { readSwapStates } from '../swap/masters.ts'
 import { getMastersDcosVersion } from '../versions.ts'
-import { withBackupFirst } from '../way-back.ts'
-import { buildKeptTree, DamagedCopyError, type KeptCopy, readKeptCopy, sortKeptCopies } from './kept-data.ts'
+import { describeWayBack, withBackupFirst } from '../way-back.ts'
+import { chooseAmongCopies } from './choose-kept-copy.ts'
+import { buildKeptTree, DamagedCopyError, type KeptCopy, readKeptCopy } from './kept-data.ts'
 import { planRestoreOfTree } from './plan-zookeeper.ts'
 import { isZookeeperImageAction } from './stage-zookeeper-data.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
@@ -42,7 +43,7 @@ export async function planUndoOfRestore(
     throw refusedError(`Run ${run} is not a restore of this cluster.`, suggest`see all runs:  dcosctl run list`)
   await refuseChangedCluster(ctx, run, plan, image)
   await refuseUnsettledSwap(ctx, runState)
-  const { copy, notes } = await chooseKeptCopy(ctx, run, image)
+  const { copy, notes } = await chooseKeptCopy(ctx, runState, image)
   const { node, files, zxid, sha256 } = copy
   try {
     const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, {
@@ -124,43 +125,46 @@ async function refuseUnsettledSwap(ctx: ClusterContext, { run, status }: RunStat
 
 async function chooseKeptCopy(
   ctx: ClusterContext,
-  run: string,
-  { masters, marks }: ZookeeperImageAction,
+  runState: RunState,
+  { masters, marks, incomplete }: ZookeeperImageAction,
 ): Promise<{ readonly copy: KeptCopy; readonly notes: readonly Note[] }> {
+  const { run } = runState
   const results = await Promise.allSettled(masters.map(node => readKeptCopy(ctx, { run, node }, marks)))
   const intact = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
   const failures = results.flatMap((result, index) =>
     result.status === 'rejected' ? [{ node: masters[index], error: result.reason as unknown }] : [],
   )
-  const [copy, ...others] = sortKeptCopies(
-    intact,
-    listZookeeperVoters(ctx).map(({ name }) => name),
-  )
-  for (const { files } of others) files.close?.()
+
+  const voters = listZookeeperVoters(ctx).map(({ name }) => name)
+  const choice = chooseAmongCopies(intact, { voters, knownIncomplete: incomplete?.members ?? [] })
+  for (const other of intact) if (other !== choice?.copy) other.files.close?.()
+
   // A copy that could not be fetched may be the newest.
   const unread = failures.find(({ error }) => !isMissing(error) && !(error instanceof DamagedCopyError))
   if (unread) {
-    copy?.files.close?.()
+    choice?.copy.files.close?.()
     throw unread.error
   }
+
   const faults = failures.map(({ node, error }) => `${node}: ${describeFault(error)}`)
-  if (!copy)
-    throw refusedError(
-      [`No intact copy is left of the data that run ${run} has replaced.`, ...faults],
-      restoreFromBackup,
-    )
-  const differing = others.filter(({ sha256 }) => sha256 !== copy.sha256)
+  const savedTree = incomplete?.isAll ? describeWayBack(runState) : []
+  const otherWays = savedTree.length > 0 ? savedTree : [restoreFromBackup]
+  if (!choice)
+    throw refusedError([`No intact copy is left of the data that run ${run} has replaced.`, ...faults], ...otherWays)
+
+  const { copy } = choice
+  const incompleteCopyNote = riskNote({
+    name: incompleteCopyRisk,
+    description: `No complete copy is left. That on ${copy.node} looks as if a log were deleted, so what that held will be missing.`,
+    extent: 'unknown',
+    ways: otherWays,
+  })
   return {
     copy,
     notes: [
       changeNote(`This is the data that ${copy.node} had when run ${run} stopped it.`),
-      ...differing.map(({ node, zxid }) =>
-        changeNote(
-          zxid === copy.zxid
-            ? `The copy on ${node} has other znodes at the same zxid, and is not used.`
-            : `The copy on ${node} ends at ${formatHex(zxid)}, and would lose an election.`,
-        ),
-      ),
+      ...(choice.isIncomplete || incomplete?.isAll ? [incompleteCopyNote] : []),
+      ...choice.notes,
       ...faults.map(fault =>
         warningNote(`A copy that may have had later writes can't be used. ${fault}.`, 'an unusable copy'),
       ),

@@ -142,6 +142,7 @@ export async function planRestoreOfTree(
     marks: supportedZnodeKinds,
     room: requiredFreeKib,
     ...(znodeEdits && { edits: znodeEdits }),
+    ...(memberFacts.incomplete && { incomplete: memberFacts.incomplete }),
   }
   keepTreeForStaging(ctx, action, verifiedBackupState)
   const plan = target.runbook({

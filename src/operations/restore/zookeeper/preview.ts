@@ -13,6 +13,7 @@ import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
 import type { TreeComparisonRule } from '../../../formats/zookeeper/znode-digest.ts'
+import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { changeNote, type Note, stopNote, uncomparedLossNote, wayBackNote } from '../../../plan/notes.ts'
 import { getSubtree } from '../applications/unknown.ts'
@@ -32,6 +33,7 @@ export interface ZookeeperRestorePreviewInput {
   readonly changes: readonly { readonly members: readonly string[]; readonly treeChanges: TreeRestoreChanges }[]
   readonly disagreement: string | undefined
   readonly unread: UnreadableMembers | undefined
+  readonly incomplete?: ZookeeperImageAction['incomplete']
   readonly noun: 'master' | 'member'
   /** The live sessions with ephemeral znodes, if there are any. */
   readonly sessionsText?: string
@@ -69,10 +71,17 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.reason}), so the differences are unknown.`
         : `What changes on ${formatFullList(unread.members)} is unknown (${unread.reason}).`),
-    wayBackNote(
-      `\`dcosctl run rollback RUN\` brings the current data back. Each ${noun} keeps it in .dcosctl-restore-RUN until you delete that.`,
-    ),
+    wayBackNote(describeRollback(previewInput)),
   )
+}
+
+function describeRollback({ incomplete, noun }: ZookeeperRestorePreviewInput): string {
+  if (incomplete?.isAll)
+    return `No ${noun} is known to have its whole tree on disk, so a rollback can't bring the current data back.`
+
+  const rollback = `\`dcosctl run rollback RUN\` brings the current data back. Each ${noun} keeps it in .dcosctl-restore-RUN until you delete that.`
+  if (!incomplete) return rollback
+  return `${rollback} The files on ${formatFullList(incomplete.members)} lack data, so it needs those of another ${noun}.`
 }
 
 /**

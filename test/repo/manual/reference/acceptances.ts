@@ -71,6 +71,7 @@ const meanings: Readonly<Record<string, string>> = {
     'A member runs one release of ZooKeeper, and its restart brings an older one, or one of another line.',
   outage: 'The ensemble has no quorum while a member restarts.',
   'plain-backup': 'The backup is not encrypted, although the cluster file asks for encryption.',
+  'incomplete-copy': 'The best copy of the data that a restore has replaced lacks transactions.',
   'no-way-back':
     "If the present data can't be backed up first, the restore goes on. What it overwrites or deletes is then gone.",
   'shorter-kafka-retention':
@@ -122,7 +123,7 @@ function listRisks({ id, flags: { accept } }: Command.Loadable): readonly string
   if (accept?.type !== 'option') return []
   if (accept.options) return accept.options
   if (id === 'restore') return acceptableRisks
-  if (id === 'run:rollback') return ['outage', 'no-way-back', ...applicationRiskNames]
+  if (id === 'run:rollback') return ['outage', 'no-way-back', 'incomplete-copy', ...applicationRiskNames]
   if (id === 'recover') return [...recoveryRisks, getClusterIdRisk('ID'), ...acceptableRisks.filter(isBackupTrustRisk)]
   if (id === 'upgrade:prepare') return listRisksOfBundles()
   throw new Error(`The risks of ${id} are not known here.`)

@@ -146,7 +146,7 @@ export const runMutations: readonly Mutation[] = [
     name: 'engine/no-override',
     rule: "A gate that protects the last copy of something can't be overridden.",
     file: 'src/engine/operator-decisions.ts',
-    find: 'if (gate?.noOverride !== undefined)',
+    find: 'if (ban)',
     replace: 'if (false)',
     tests: ['test/unit/engine/operator-decisions.test.ts'],
   },

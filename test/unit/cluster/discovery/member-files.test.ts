@@ -12,6 +12,7 @@ import { checkMemberFiles } from '../../../../src/cluster/discovery/member-files
 import { filesCompleteCheck } from '../../../../src/cluster/gates/files-complete.ts'
 import { membersHaveSameDataHealthCheck } from '../../../../src/health/checks/same-data.ts'
 import { membersCanStartCheck } from '../../../../src/operations/members/trial/gates.ts'
+import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import { writeSnapshotHandler } from '../../../../src/operations/restore/zookeeper/write-snapshot.ts'
 import { unless } from '../../../utils/needs.ts'
@@ -60,6 +61,10 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       [({ delete: remove }) => remove('/app/queue/done'), '/app/queue/done was deleted, but is in them'],
       [({ makeReadOnly }) => makeReadOnly('/app/secret'), '/app/secret has an older ACL in them'],
       [({ create }) => create('/app/more'), '/app has 3 children in them, and 4 on the server'],
+      [
+        async ({ create, delete: remove }) => remove(await create('/app/setting/id', '', 'sequential')),
+        '/app/setting has the sequence counter 0 in them, and 1 on the server',
+      ],
     ]
     const epochNumbers: number[] = []
     for (const [work] of [...epochs, [async () => {}]] as const) {
@@ -106,10 +111,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     const doubtful = loseEpochs(member, epochNumbers[0] ?? 0)
     expect(
       await filesCompleteCheck({ ask: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
-    ).toMatchObject({
-      well: true,
-      warning: expect.stringContaining('could not be compared'),
-    })
+    ).toMatchObject({ well: false, isUnproven: true, saw: expect.stringContaining('have nothing of epoch') })
     expect((await backUp(open({ zk1: doubtful }, { hasLogin: false }), ['zk1'])).content).toMatchObject({
       notComparedWithServer: expect.any(String),
     })
@@ -170,6 +172,12 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       expect.objectContaining({ why: expect.stringContaining('zk1, zk2 and zk3 lack data') }),
     ])
 
+    expect((await readCurrentMemberZnodeTrees(damage('zk1', 'zk2').ctx)).incomplete).toEqual({
+      members: ['zk1', 'zk2'],
+      isAll: false,
+    })
+    expect((await readCurrentMemberZnodeTrees(damage(...all).ctx)).incomplete).toEqual({ members: all, isAll: true })
+
     const { ctx } = damage('zk1')
     expect(await filesCompleteCheck({ ask: 'files-complete', members: all }, ctx, signal)).toMatchObject({
       well: false,
@@ -185,6 +193,24 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
       saw: expect.stringContaining('would lose what its files lack'),
       remedy: repair,
     })
+  })
+
+  test('that end early get the time of syncLimit', async () => {
+    const { members, open, write, waitUntilLogged } = await startMembers({ members: 1 })
+    await write(({ create }) => create('/app'))
+    await waitUntilLogged()
+    const log = listDataFiles(members[0] as EnsembleMember).findLast(name => name.startsWith('log')) ?? ''
+    const checkWithLateLog = async (syncLimit: string, lateMs: number) => {
+      const damage: Record<string, number> = { [log]: 16 }
+      const { ctx } = open({ zk1: damage })
+      const settings = new Map([...Object.entries({ syncLimit, tickTime: '1000' })])
+      const setupAtLogin = new Map([...(ctx.setupAtLogin ?? [])].map(([name, setup]) => [name, { ...setup, settings }]))
+      const timer = setTimeout(() => delete damage[log], lateMs)
+      return checkMemberFiles({ ...ctx, setupAtLogin }, 'zk1').finally(() => clearTimeout(timer))
+    }
+
+    expect(await checkWithLateLog('30', 2800)).toMatchObject({ answer: 'yes' })
+    expect(await checkWithLateLog('1', 9000)).toMatchObject({ answer: 'no', reason: expect.stringContaining('end at') })
   })
 
   test('with a gap count as a different tree only once the member has started from them', async () => {

@@ -1,9 +1,11 @@
 // The backup with which a restore begins: when it is taken, what goes back to it, and that it counts for nothing else.
 // @module-tag heavy
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
+import { buildStopReplaceDataStartBlock } from '../../../../runbooks/restore-zookeeper.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { resolveBackupName } from '../../../../src/backup/read/find-backup.ts'
 import { getSuggestedArgs } from '../../../../src/base/text/suggestion.ts'
+import { getGateTimeouts } from '../../../../src/cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { findNormalSizesInStores, getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
 import { summarizeLockHolder } from '../../../../src/health/status/lock-summary.ts'
@@ -14,6 +16,7 @@ import {
   refuseIfBackupCannotBeStored,
   withBackupFirst,
 } from '../../../../src/operations/restore/way-back.ts'
+import { stage, step } from '../../../../src/plan/builders.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { type Store, StoreError } from '../../../../src/store/store.ts'
@@ -142,6 +145,50 @@ describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 120_000
     })
   })
 
+  describe('of all, while no member has its tree on disk,', () => {
+    /** Returns only the backup of such a plan. */
+    async function planRescue(ctx: ClusterContext, base: DcosPlan): Promise<DcosPlan> {
+      const action = {
+        ...({ do: 'lay-kept-zookeeper', source: { run, node: 'm1', sha256: '0'.repeat(64) } } as const),
+        ...({
+          masters: ['m1'],
+          at: '0x1',
+          marks: 'none',
+          room: 1,
+          incomplete: { members: ['m1'], isAll: true },
+        } as const),
+      }
+      const swap = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', {
+        masters: ['m1'],
+        timeouts: getGateTimeouts(ctx.file),
+      })
+      const stages = [stage('lay', 'Lay', [step('image', 'Copy', action)]), stage('swap', 'Swap', [swap])]
+      const plan = await withBackupFirst(ctx, { ...base, stages }, { accepted: [] })
+      expect(plan.stages.map(({ id }) => id)).toEqual(['lay', 'way-back', 'swap'])
+      return { ...plan, stages: plan.stages.slice(1, 2) }
+    }
+
+    test('saves it through the API right before the stop', async () => {
+      const { open, plan } = await world()
+      const rescue = runOf(await planRescue(open(), await plan()), run)
+
+      expect(await rescue.start(open())).toMatchObject({ run: 'finished' })
+      expect(await (await getBackupCatalog(open())).beforeRestores()).toMatchObject([{ manifest: { way: 'api' } }])
+      expect(describeWayBack(rescue.state()).map(line => getSuggestedArgs(line).join(' '))).toEqual([
+        `dcosctl restore ${before} --only path:/ --how mirror`,
+      ])
+    })
+
+    test('gives that two minutes', async () => {
+      const { open, plan } = await world()
+      const rescue = runOf(await planRescue(open(), await plan()), run)
+      const timeout = AbortSignal.timeout.bind(AbortSignal)
+      using _ = vi.spyOn(AbortSignal, 'timeout').mockImplementation(ms => timeout(ms === 120_000 ? 0 : ms))
+
+      expect(JSON.stringify(await rescue.start(open()))).toMatch(/paused.*not be saved within 2 min.*no-way-back/)
+    })
+  })
+
   test('changes nothing without that backup, unless that is accepted', async () => {
     const { open, plan, store, config } = await world()
     const ctx = () => open(readOnly(store))
@@ -182,7 +229,7 @@ describe('a restore of apps', () => {
 test('--keep-volumes takes no backup, and needs no acceptance, while ZooKeeper is down', async () => {
   const fake = fakeContext()
   for (const name of fake.masters) fake.node(name).reachable = false
-  const plan = { stages: [{ id: 'swap', parts: [{ kind: 'step' }] }], notes: [] } as unknown as DcosPlan
+  const plan = { stages: [{ id: 'swap', parts: [{ kind: 'step', action: {} }] }], notes: [] } as unknown as DcosPlan
 
   expect(await withBackupFirst(fake.ctx, plan, { keepVolumes: true, accepted: [] })).toBe(plan)
 })
