@@ -31,6 +31,8 @@ What you can restore with --only:
   service:NAME     the instances and volumes of one app (/ID) or SDK service
   metronome        all Metronome jobs
 
+With --undelete, path:/PATH gets back what was deleted there, as it was just before, from the members' own snapshots and logs. That needs no backup.
+
 With --node, zookeeper and replicated-log rebuild a single master or member from the others. That needs no backup and loses nothing.
 
 ${runExitCodesHelp}`
@@ -40,7 +42,11 @@ ${runExitCodesHelp}`
       command: '<%= config.bin %> restore 2026-11-20T020000Z-7f3a --only zookeeper --plan',
     },
     {
-      description: 'Create the znodes that were deleted below a path, and leave the others alone:',
+      description: 'Undo the deletion of a path, up to its last write:',
+      command: '<%= config.bin %> restore --only path:/solr/configs --undelete',
+    },
+    {
+      description: 'Create the znodes of a backup that are missing below a path, and leave the others alone:',
       command: '<%= config.bin %> restore 2026-11-20T020000Z-7f3a --only path:/marathon/state',
     },
     {
@@ -55,11 +61,12 @@ ${runExitCodesHelp}`
   ]
   static override args = {
     backup: stringArgumentWithoutStdin({
-      description: 'name of a backup, "latest", or a plan file saved with --out; not needed with --node',
+      description: 'name of a backup, "latest", or a plan file saved with --out; not needed with --undelete or --node',
     }),
   }
   static override usage = [
     'restore BACKUP --only WHAT [--how HOW] [FLAGS]',
+    'restore --only path:/PATH --undelete [--at ZXID]',
     'restore --only zookeeper|replicated-log --node MASTER',
     'restore PLANFILE [--confirm CLUSTER]',
   ]
@@ -67,8 +74,13 @@ ${runExitCodesHelp}`
     ...progressAndConfirmFlags,
     only: Flags.string({ description: 'what to restore, see below', helpValue: 'WHAT' }),
     ...planFlags,
+    undelete: Flags.boolean({
+      description: 'with --only path:…: undo the last deletion that removed the path, or all of its children',
+      exclusive: ['from', 'node'],
+    }),
     at: Flags.string({
-      description: 'restore the state at this zxid or time (default: the end of the backup)',
+      description:
+        'restore the state at this zxid or time (default: the end of the backup); with --undelete: undo the deletion that begins at this zxid',
       helpValue: 'ZXID|TIME',
     }),
     into: Flags.string({ description: 'with --only path:…: restore to this path instead', helpValue: '/PATH' }),

@@ -56,7 +56,7 @@ const getPassSeconds = (znodeCount = 0): number => Math.floor(znodeCount / znode
 
 export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPlan {
   const { cluster, masters, restore, timeouts, volumes, stop, awaited, service, size } = options
-  const { path, into, source } = restore
+  const { path, into, source, deletion } = restore
   const subject = service ? `the service ${service}` : into === path ? path : `${path} into ${into}`
   const compareSeconds = getPassSeconds(size && Math.max(size.backedUp, size.live))
   const comparing = { ...timeouts.cluster, within: timeouts.cluster.within + compareSeconds }
@@ -74,11 +74,16 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
     ...(stop ? volumesKeptGates('volumes-after-stop', volumes, timeouts.cluster) : []),
     ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
     step('restore', `Restore ${subject}`, { do: 'restore-subtree', ...restore }),
-    gate('as-backup', `${service ?? into} matches the backup`, matches, comparing),
+    gate(
+      'as-backup',
+      deletion ? `${into} has the deleted znodes` : `${service ?? into} matches the backup`,
+      matches,
+      comparing,
+    ),
   )
   return {
     ...resumablePlanFields('restore', cluster),
-    title: `Restore ${subject} of ${cluster.name} from ${source.backup}`,
+    title: `Restore ${subject} of ${cluster.name} from ${deletion ? 'before its deletion' : source?.backup}`,
     notes: toPlanNotes([
       ...options.notes,
       ...(stop

@@ -35,7 +35,10 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transaction
   }
   static override flags = {
     at: Flags.string({ description: 'show the state at this transaction (default: the last one)', helpValue: 'ZXID' }),
-    path: Flags.string({ description: 'show only this znode: data, ACL, stat and children', helpValue: 'PATH' }),
+    path: Flags.string({
+      description: 'show only this znode: data, ACL, stat and children; with --log or --stats: all at and below it',
+      helpValue: 'PATH',
+    }),
     stats: Flags.boolean({
       description: 'show number and size of znodes by subtree, and znodes that anyone can change',
       relationships: [{ type: 'none', flags: ['log'] }],

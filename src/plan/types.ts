@@ -172,6 +172,7 @@ export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
     node: nodeNameSchema.nullable(),
     identity: singleLineSchema.startsWith('/').nullable(),
     skipCountersAbove: z.int().min(0).exactOptional(),
+    undelete: z.literal(true).exactOptional(),
     /** The store's name in the cluster file, if `--store` was given. */
     store: singleLineSchema.exactOptional(),
     /** The other cluster that the backup is of, if `--from` was given. */

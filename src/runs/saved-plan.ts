@@ -242,7 +242,7 @@ function toArguments(options: PlanCommandLineOptions): CommandValue {
   }
   const { backup, only, at, into, how, node, store } = options
   return [
-    backup ?? [],
+    options.undelete ? '--undelete' : (backup ?? []),
     toFlags({ only, at, into, how: how !== 'merge' && how, node, store, from: options.otherCluster }),
     toFlags({ 'age-identity': options.identity, 'skip-counters-above': options.skipCountersAbove?.toString() }),
     toFlags({ 'kafka-brokers': options.kafkaBrokers, 'kafka-replicas': options.kafkaReplicas }),

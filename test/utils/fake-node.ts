@@ -267,6 +267,8 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
     return said(node.noteByFile?.[String(file)] ?? '')
   }
   if (script === 'cat /proc/sys/kernel/random/boot_id') return said(`${node.bootId}\n`)
+  if (script.startsWith('# Prints the name of each snapshot and log.'))
+    return { exit: 2, stdout: '', stderr: "ls: cannot access 'version-2/.': No such file or directory\n" }
   if (script === 'date +%s') return said(`${Math.floor(Date.now() / 1000)}\n`)
   if (script === unitStartsScript) return said(printUnits(node))
   if (script === runDcosChecksScript)

@@ -14,9 +14,11 @@ import { getContextForStore, suggestInStore } from '../../cluster/context/stores
 import { findPathWithoutChroot } from '../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import { suggestUndelete } from '../../plan/facts/undelete.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
 import { findStoreThatHasBackup } from '../read/locate-backup.ts'
+import { DeletedSubtrees } from './deleted-subtrees.ts'
 import { type DiffSource, type LoadedDiffSide, loadDiffSide } from './diff-side.ts'
 import { formatDiffReport } from './diff-text.ts'
 import { describeLastBackupsBeforeChange } from './earlier-states.ts'
@@ -112,10 +114,10 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   const { all, stat: comparesStat, path } = flags
   const [oldSide, after] = sides
   const znodeSummary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
-  const deleted = new Set<string>()
+  const deleted = new DeletedSubtrees()
   for await (const difference of znodeDifferences(sides, path)) {
     const isPersistentDeleted = znodeSummary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
-    if (isPersistentDeleted && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
+    if (isPersistentDeleted) deleted.add(difference.path)
   }
   const changes = resourceChanges(sides, flags)
   const reportText = formatDiffReport({
@@ -180,27 +182,24 @@ function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) 
 /** Matches the root znodes of services that delete their own znodes all the time. */
 const serviceRootPattern = /^\/(marathon|metronome|mesos|dcosctl|zookeeper)$/
 
-/**
- * Returns suggestions for restoring what is missing, or '' if there are none. `deleted` holds the top-level paths under
- * which znodes were deleted.
- */
+/** Returns suggestions for restoring what is missing, or '' if there are none. */
 async function suggestStepsAfterDiff(
   ctx: ClusterContext,
   oldBackupName: string,
-  { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
+  { deleted, changes }: { readonly deleted: DeletedSubtrees; readonly changes: readonly ResourceChange[] },
   { path, identity }: DiffFlags,
 ): Promise<string> {
-  if (path !== undefined)
-    return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, oldBackupName, { path }, identity)
+  const places = [...deleted.findPlaces()].filter(([top]) => path !== undefined || !serviceRootPattern.test(top))
+  const suggestRestoring = (only: string) =>
+    suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${oldBackupName} --only ${only} ${toFlags({ 'age-identity': identity })}`
+
+  // An undelete also brings back what was written after the backup.
+  const suggestions = places
+    .slice(0, maxShownNames)
+    .flatMap(([top, place]) => [suggestUndelete(ctx.file, place) ?? [], suggestRestoring(`path:${path ?? top}`)].flat())
   const hasRemovedApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
-  const onlyFlagValues = [
-    ...[...deleted].filter(topPath => !serviceRootPattern.test(topPath)).map(topPath => `path:${topPath}`),
-    ...(hasRemovedApps ? ['marathon'] : []),
-  ]
-  if (onlyFlagValues.length === 0) return describeLastBackupsBeforeChange(ctx, oldBackupName, { group: '/' }, identity)
-  const restoreSuggestions = onlyFlagValues.map(
-    onlyFlagValue =>
-      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${oldBackupName} --only ${onlyFlagValue} ${toFlags({ 'age-identity': identity })}`,
-  )
-  return ['Try this:', ...formatBulletPoints(restoreSuggestions)].join('\n')
+  if (hasRemovedApps) suggestions.push(suggestRestoring('marathon'))
+
+  if (suggestions.length > 0) return ['Try this:', ...formatBulletPoints(suggestions)].join('\n')
+  return describeLastBackupsBeforeChange(ctx, oldBackupName, path === undefined ? { group: '/' } : { path }, identity)
 }

@@ -13,7 +13,7 @@ import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
 import { alignColumns } from './columns.ts'
 import type { ZnodeSizeStats, ZnodeTreeStats } from './sizes.ts'
-import { pathToZnodeKey } from './subtree.ts'
+import { subtreeMatcher } from './subtree.ts'
 
 const formatInspectionNote = ({ file, offset, expected, saw }: DamageNote): string =>
   toPrintableLine(`${file}, byte ${offset}: expected ${expected}, saw ${saw}`)
@@ -83,7 +83,7 @@ export function formatZnodeStats(
 }
 
 interface TransactionLogPrintOptions {
-  /** If set, only changes to this znode are printed. */
+  /** If set, only changes at and below this znode are printed. */
   readonly path: string | undefined
   readonly json: boolean
   /** Called wherever transactions are missing. */
@@ -94,14 +94,15 @@ export async function* formatTransactionLogLines(
   logEntries: AsyncIterable<ChangeLogEntry>,
   options: TransactionLogPrintOptions,
 ): AsyncGenerator<string> {
-  const wantedZnodeKey = options.path === undefined ? undefined : pathToZnodeKey(options.path)
+  const isInSubtree = options.path === undefined ? undefined : subtreeMatcher(options.path)
+  const isWanted = ({ path }: LoggedChange) => !isInSubtree || (path !== undefined && isInSubtree(path))
   for await (const changeOrGap of logEntries) {
     if (changeOrGap.kind === 'trouble') {
       options.onGap(changeOrGap.damage)
       yield options.json
         ? JSON.stringify({ missing: changeOrGap.damage })
         : `-- transactions are missing here: ${formatInspectionNote(changeOrGap.damage)}`
-    } else if (wantedZnodeKey === undefined || changeOrGap.change.path === wantedZnodeKey) {
+    } else if (isWanted(changeOrGap.change)) {
       yield options.json ? JSON.stringify(loggedChangeToJson(changeOrGap.change)) : asText(changeOrGap.change)
     }
   }

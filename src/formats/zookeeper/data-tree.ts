@@ -5,10 +5,8 @@ import { setImmediate } from 'node:timers/promises'
 import { AncestorTracker } from './ancestor-tracker.ts'
 import { type ChangedPaths, recordPathAndParent } from './changed-paths.ts'
 import { decompressSnapshot } from './check-snapshot.ts'
-import type { LogFileInfo } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
 import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
-import { readTransactionLogsUntilGap } from './follow-logs.ts'
 import { hashPath } from './path-hash.ts'
 import { computeTreeTotals, type ZnodeTotals } from './print-tree.ts'
 import { findPathsWithQuota, isQuotaPath, QuotaUsage } from './quota.ts'
@@ -40,6 +38,9 @@ export interface ZnodeBatch {
   readonly znodes: readonly SnapshotZnode[]
   readonly acls: AclTable
 }
+
+/** Passes the transactions after the snapshot to `applyToTree`, in their order. */
+export type LogReplay = (applyToTree: (transaction: Transaction) => void) => Promise<unknown>
 
 export class DataTree {
   /** The znodes that the logs change. */
@@ -136,29 +137,20 @@ export class DataTree {
    * Builds the state at `targetZxid`. `changedPaths` holds the paths that the logs change.
    * @throws DamagedFileError, including if no server can have had this state
    */
-  async build(changedPaths: ChangedPaths, txnLogFiles: readonly LogFileInfo[], targetZxid: bigint): Promise<void> {
+  async build(changedPaths: ChangedPaths, replayLogs: LogReplay, targetZxid: bigint): Promise<void> {
     let lastLoggedDigest: Transaction['digest'] = null
     await this.buildUnproven(changedPaths, applyToTree =>
-      readTransactionLogsUntilGap({
-        base: this.#baseSnapshot.zxid,
-        logs: txnLogFiles,
-        open: this.#dataFiles.open,
-        upTo: targetZxid,
-        onTransaction: transaction => {
-          applyToTree(transaction)
-          this.lastTimeMs = transaction.time
-          lastLoggedDigest = transaction.digest ?? lastLoggedDigest
-        },
+      replayLogs(transaction => {
+        applyToTree(transaction)
+        this.lastTimeMs = transaction.time
+        lastLoggedDigest = transaction.digest ?? lastLoggedDigest
       }),
     )
     this.#refuseDoubtful(lastLoggedDigest, targetZxid)
   }
 
   /** Applies the transactions of `replayLogs` to the snapshot, without verifying the result. @throws DamagedFileError */
-  async buildUnproven(
-    changedPaths: ChangedPaths,
-    replayLogs: (applyToTree: (transaction: Transaction) => void) => Promise<unknown>,
-  ): Promise<void> {
+  async buildUnproven(changedPaths: ChangedPaths, replayLogs: LogReplay): Promise<void> {
     await this.#load(changedPaths)
     await replayLogs(transaction => applyTransaction(this.tree, transaction, this.rules))
     await this.#settleQuotas()

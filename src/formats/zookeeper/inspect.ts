@@ -11,7 +11,7 @@ import {
 } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { BaseSnapshot, UnverifiableStateReport, VerifiedStateAtZxid, ZookeeperDataFiles } from './data-files.ts'
-import { DataTree } from './data-tree.ts'
+import { DataTree, type LogReplay } from './data-tree.ts'
 import { readTransactionLogsUntilGap, type TransactionLogContinuity } from './follow-logs.ts'
 import type { ReplayRulesVersion } from './replay.ts'
 
@@ -97,8 +97,16 @@ export async function rebuildAndVerifyZookeeperTree(
     }
     const replayRules = options.rules ?? (baseSnapshot.isZk36Plus || chain.needsZk35 ? '3.6' : '3.4')
     const dataTree = new DataTree(dataFiles, baseSnapshot, replayRules)
+    const replayLogs: LogReplay = onTransaction =>
+      readTransactionLogsUntilGap({
+        base: baseSnapshot.zxid,
+        logs: neededLogs,
+        open: dataFiles.open,
+        upTo: chain.lastZxid,
+        onTransaction,
+      })
     try {
-      await dataTree.build(changedPaths, neededLogs, chain.lastZxid)
+      await dataTree.build(changedPaths, replayLogs, chain.lastZxid)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       addNotes([error.in(baseSnapshot.snapshot?.file ?? 'the logs')])

@@ -40,7 +40,12 @@ export type ZnodeEdits = Immutable<z.infer<typeof znodeEditsSchema>>
 
 /** A part of ZooKeeper that is restored through its API. */
 export const subtreeRestoreFields = {
-  source: pinnedBackupObjectSchema,
+  /** Null if a `deletion` is undone from the members' own files alone. */
+  source: pinnedBackupObjectSchema.nullable(),
+  /** Only the znodes that this session has deleted in these transactions are restored. `sha256` is of those znodes. */
+  deletion: z
+    .strictObject({ session: zxidSchema, first: zxidSchema, last: zxidSchema, sha256: sha256Schema })
+    .exactOptional(),
   /** The zxid of the state to restore, or null for the last one in the backup. */
   at: zxidSchema.nullable(),
   path: znodePathSchema,
@@ -116,13 +121,20 @@ export function describeEdits(edits: ZnodeEdits | undefined): readonly string[] 
 export const restoreActionSchemas = [
   declareAction('restore-subtree', { ...subtreeRestoreFields }).withTraits({
     describe: action => {
-      const { source: backupObject, at: zxid, path: znodePath, into, how } = action
+      const { source: backupObject, deletion, at: zxid, path: znodePath, into, how } = action
       return [
         action.app
           ? `the definition of ${action.app.id}, and its instances with volumes`
           : `${znodePath}${into === znodePath ? '' : ` to ${into}`}, ${how}`,
-        `from ${backupObject.object} of ${backupObject.backup} in ${backupObject.store}`,
-        detail(`sha256 ${backupObject.sha256}`),
+        ...(deletion
+          ? [`what session ${deletion.session} has deleted from ${deletion.first} to ${deletion.last}`]
+          : []),
+        ...(backupObject
+          ? [
+              `from ${backupObject.object} of ${backupObject.backup} in ${backupObject.store}`,
+              detail(`sha256 ${backupObject.sha256}`),
+            ]
+          : []),
         ...(zxid === null ? [] : [`the state at ${zxid}`]),
         ...describeEdits(action.edits),
       ]

@@ -314,7 +314,7 @@ describe('an ensemble', suiteOptions, () => {
 
   test('znodes', async () => {
     await zkCli('deleteall /solr/collections')
-    await showAll('tasks/restore-znodes', '--plan', '--confirm')
+    await showAll('tasks/restore-znodes', '--undelete', 'age.key --plan', '--confirm')
     await zkCli('set /solr/collections/books {}')
     await showAll('tasks/look-inside', 'inspect zookeeper', '/books', '--log', 'diff')
     await showAll('tasks/restore-znodes', 'overwrite', '--into')

@@ -31,6 +31,7 @@ import { sshConfigMutations } from './list/ssh-config.ts'
 import { storeMutations } from './list/stores.ts'
 import { surveyMutations } from './list/surveys.ts'
 import { trustMutations } from './list/trust.ts'
+import { undeleteMutations } from './list/undelete.ts'
 import { undoMutations } from './list/undo.ts'
 import { volumeMutations } from './list/volumes.ts'
 import type { Mutation } from './mutation.ts'
@@ -44,6 +45,7 @@ export const mutations: readonly Mutation[] = [
   ...clusterMutations,
   ...recoverMutations,
   ...applicationMutations,
+  ...undeleteMutations,
   ...undoMutations,
   ...containerMutations,
   ...databaseMutations,

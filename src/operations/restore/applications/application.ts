@@ -43,6 +43,8 @@ export interface RestoredInstallation {
   readonly isLiveDisputed: boolean
   /** `whole` replaces all of ZooKeeper. */
   readonly mode: RestoreMode | 'whole'
+  /** True if the restored znodes are those of the moment when they were deleted, so that none that is newer is lost. */
+  readonly bringsBackAll?: boolean | undefined
   /** True if this path below the root is part of the restore. The root itself is ''. */
   covers(relativePath: string): boolean
   /** The path below the root at which the restore begins; '' if it covers the root. */

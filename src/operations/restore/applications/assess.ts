@@ -1,6 +1,6 @@
 // Finds the applications whose data a restore touches, and turns their rules into notes, edits and refusals. Pure.
 
-import { DcosctlError } from '../../../base/errors.ts'
+import { DcosctlError, mergeRefusals } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
@@ -49,6 +49,7 @@ export interface ZookeeperRestoreFacts {
   readonly mode: RestoredInstallation['mode']
   /** For a merge, the paths that it would change. Other restores may change all below `root`. */
   readonly changedPaths?: readonly string[] | undefined
+  readonly bringsBackAll?: RestoredInstallation['bringsBackAll']
   /** True if the znodes are restored to another path. */
   readonly isToOtherPath?: boolean
   /** The installations that are a part of the cluster, by the id of their application. */
@@ -96,21 +97,30 @@ export function assessApplications(
   const stillRunningRisks = affectedApps.flatMap(({ application, toStop }) =>
     findRunningRisk(application, toStop, restoreFacts),
   )
-  // All else may look different once the servers have stopped.
-  refuseOpenRisks(stillRunningRisks, acceptedRisks)
   const isRunningAccepted = ({ id }: Application) => isAccepted(acceptedRisks, getRunningRiskName(id))
+  const assessBeside = (application: Application, installations: readonly RestoredInstallation[]) => {
+    try {
+      return application.assess(installations, applicationOptions)
+    } catch (error) {
+      const running = findRefusalOfRisks(stillRunningRisks, acceptedRisks)
+      throw running && error instanceof DcosctlError ? mergeRefusals(running, error) : error
+    }
+  }
   const applicationFindings = affectedApps.flatMap(
     ({ application, installations, toStop }): readonly ApplicationFindings[] => [
       {
-        risks: isRunningAccepted(application)
-          ? []
-          : askWhetherStopped(application, toStop, restoreFacts, applicationOptions),
+        risks:
+          stillRunningRisks.some(({ name }) => name === getRunningRiskName(application.id)) ||
+          isRunningAccepted(application)
+            ? []
+            : askWhetherStopped(application, toStop, restoreFacts, applicationOptions),
       },
-      ...application.assess(installations, applicationOptions),
+      ...assessBeside(application, installations),
     ],
   )
   const risks = [...stillRunningRisks, ...applicationFindings.flatMap(({ risks = [] }) => risks)]
-  refuseOpenRisks(risks, acceptedRisks)
+  const refusal = findRefusalOfRisks(risks, acceptedRisks)
+  if (refusal) throw refusal
   const edits = mergeZnodeEdits(
     applicationFindings.flatMap(({ edits }) => edits ?? []),
     restoreFacts.mode === 'whole' ? affectedApps.flatMap(({ installations }) => installations) : undefined,
@@ -193,6 +203,7 @@ function findInstallations(
         live: liveZnodes,
         isLiveDisputed: otherLiveCopies.some(liveCopy => !isSameZnodes(liveZnodes, liveCopy)),
         mode,
+        bringsBackAll: restoreFacts.bringsBackAll,
         covers: relativePath => isAtOrBelow(joinZnodePath(appRoot, relativePath), top),
         restoreStartPath: isAtOrBelow(appRoot, top) ? '' : top.slice(appRoot === '/' ? 1 : appRoot.length + 1),
       }
@@ -272,13 +283,16 @@ function askWhetherStopped(
   ]
 }
 
-function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly Acceptance[]): void {
+function findRefusalOfRisks(
+  risks: readonly ApplicationRisk[],
+  acceptedRisks: readonly Acceptance[],
+): DcosctlError | undefined {
   const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
-  if (unacceptedRisks.length === 0) return
+  if (unacceptedRisks.length === 0) return undefined
   const next = uniqueSuggestions(unacceptedRisks.flatMap(({ suggestions }) => suggestions))
   const safeFlags = unacceptedRisks.flatMap(({ safeFlag }) => safeFlag ?? [])
   const safeWays = uniqueSuggestions(unacceptedRisks.flatMap(({ suggestions }) => suggestions.slice(0, 1)))
-  throw new DcosctlError('REFUSED', {
+  return new DcosctlError('REFUSED', {
     what: unacceptedRisks.map(({ description }) => description),
     state: 'Nothing was changed.',
     next: [...next, ...omitFalse(acceptedRisks.length === 0 && suggest`with --accept, also add:  --reason '…'`)],

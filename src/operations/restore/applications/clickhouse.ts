@@ -32,7 +32,10 @@ export const clickhouseApplication: Application = {
     reason: 'It would give new rows the numbers of parts that it has already.',
     showsServers: ({ live }) => hasMarkers(clickhouseApplication, live),
   },
-  assess(tableInstallations) {
+  assess(allTables) {
+    // A table without its znodes takes no writes, so the parts on its disks are those of the moment of the deletion.
+    const tableInstallations = allTables.filter(({ bringsBackAll, mode }) => !bringsBackAll || mode !== 'merge')
+    if (tableInstallations.length === 0) return []
     const rootsText = formatShortList(tableInstallations.map(({ root }) => root))
     const extent = findNewerParts(tableInstallations)
     const lostPartsRiskText = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(extent)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`

@@ -103,13 +103,34 @@ function refuseMergeIntoOther(
   )
 }
 
+/** A merge removes no live item, and the state before a deletion lacks none of those that it took. */
+const losesNothing = ({ bringsBackAll, mode }: RestoredInstallation): boolean =>
+  bringsBackAll === true && mode === 'merge'
+
+/** ZooKeeper can't tell which of these items the servers have deleted from their disks since. */
+function describeUndeletedItems(
+  row: ApplicationRow,
+  { root, backup }: RestoredInstallation,
+  returningPaths: readonly string[],
+): ApplicationFindings {
+  if (returningPaths.length === 0) return {}
+  const items = returningPaths.flatMap(path => {
+    const names = row.nameItems?.(path, backup.get(path)?.bytes ?? '')
+    return names === undefined || names === 'unknown' ? [getZnodeName(path)] : names
+  })
+  const text = `${row.name} at ${root} lists ${formatCount(items.length, row.itemNoun)} again (${formatShortList(items)}). If it has run since the deletion, it may have deleted their files, which no restore of ZooKeeper brings back.`
+  return { notes: [warningNote(text, 'items that come back', [root])], followUps: [row.afterwards] }
+}
+
 function assessInstallation(row: ApplicationRow, installation: RestoredInstallation): ApplicationFindings {
   refuseMergeIntoOther(row, installation)
   const { root, live, backup, covers } = installation
-  const loss = describeLoss(row, installation)
+  const loss = losesNothing(installation) ? undefined : describeLoss(row, installation)
   const keepFiles = `to keep the files of such ${row.itemNoun}s, ${row.keepFiles}`
   if (loss === undefined) {
-    const bringsBack = listItemPaths(row, backup).some(path => covers(path) && !live.has(path))
+    const returningPaths = listItemPaths(row, backup).filter(path => covers(path) && !live.has(path))
+    if (installation.bringsBackAll) return describeUndeletedItems(row, installation, returningPaths)
+    const bringsBack = returningPaths.length > 0
     const note = `${row.name} at ${root} gets back ${row.itemNoun}s that it lacks now. If their znodes were lost by accident, it must be stopped until then, and those that are newer than the backup stay lost. ${row.ifRemoved} ${capitalize(keepFiles)}.`
     return { notes: omitFalse(bringsBack && warningNote(note, 'items that come back', [root])) }
   }

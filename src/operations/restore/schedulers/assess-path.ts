@@ -46,7 +46,7 @@ export interface SchedulerAssessment {
 /** @throws DcosctlError REFUSED */
 export async function assessSchedulers(
   ctx: ClusterContext,
-  manifest: Manifest,
+  manifest: Manifest | undefined,
   options: RestoreOptions,
   { restored, backedUp, difference }: PathFacts,
 ): Promise<SchedulerAssessment> {
@@ -55,9 +55,10 @@ export async function assessSchedulers(
   const changedRoots = schedulers.flatMap(({ root, isChanged }) => (isChanged ? root : []))
   const versionNotes = await checkMarathonVersions(ctx, { ...restored, znodes: backedUp }, changedRoots)
   const isOfSdkService = options.scope.kind === 'path' && options.scope.service && getSdkServiceName(top) !== undefined
-  const { stop, settings, notes } = isOfSdkService
-    ? await planServiceRestart(ctx, manifest, options, top)
-    : { stop: await planSchedulerStop(ctx, top, schedulers), settings: undefined, notes: [] }
+  const { stop, settings, notes } =
+    isOfSdkService && manifest
+      ? await planServiceRestart(ctx, manifest, options, top)
+      : { stop: await planSchedulerStop(ctx, top, schedulers), settings: undefined, notes: [] }
   const plain = { touchesScheduler: schedulers.length > 0, stop, settings, notes: [...versionNotes, ...notes] }
   const hasVolumes = top === '/' || isUsualRoot(top) || restored.znodes.some(({ root }) => isTouchedBy(restored, root))
   if (isEnsemble(ctx) || !hasVolumes) return plain
@@ -65,7 +66,8 @@ export async function assessSchedulers(
   const volumes = decideVolumes(atRisk, options.forApplications?.keepVolumes)
   if (!stop && !changedRoots.some(isUsualRoot)) return { ...plain, volumes }
   const restarts = await findRestarts(ctx, atRisk, { deactivate: volumes.deactivate, stoppedApp: stop?.app?.id })
-  const readSaved = async () => (await unlessUnreadable(readBackedUpApps(ctx, manifest, options)))?.apps ?? []
+  const readSaved = async () =>
+    (manifest && (await unlessUnreadable(readBackedUpApps(ctx, manifest, options))))?.apps ?? []
   // A mirror of everything gives the services znodes and settings of the same time.
   const isMixed = !replacesAll(restored) && !isOfSdkService
   const reconfigured =

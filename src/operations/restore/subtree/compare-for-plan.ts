@@ -1,5 +1,6 @@
 // Compares a subtree for its plan, with the rules of the applications that own it.
 
+import { DcosctlError, nothingChanged } from '../../../base/errors.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { findMemberLists, withCurrentMembers } from '../../../cluster/dcos/member-lists.ts'
@@ -17,6 +18,7 @@ import { ApplicationZnodeCollector, toZnodeData } from '../applications/znodes.t
 import { getDiffEntryPath, type SubtreeRestoreModeAndCutoff } from './compare.ts'
 import { readDesiredData } from './desired-data.ts'
 import { type DesiredSubtree, editDesiredSubtree, rebasePath } from './desired-subtree.ts'
+import { describeCreations } from './preview.ts'
 import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
 export class SubtreePlanComparer {
@@ -77,6 +79,9 @@ export class SubtreePlanComparer {
         deletedPaths: removes.map(({ path }) => znodeKeyToPath(path)),
         ephemeralPaths: [...liveTree.sessionByEphemeralPath.keys()].map(znodeKeyToPath),
       },
+    }).catch((error: unknown) => {
+      if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') throw error
+      throw error.withState([describeCreations(unedited.difference), nothingChanged])
     })
     const readData = (path: string) => readDesiredData(desired.znodes.get(path)?.data ?? null)
     const znodeEdits = dcos

@@ -53,8 +53,8 @@ export interface SubtreeDiff extends PlannedCounters {
   readonly newestRemovedCzxid: bigint
   /** Znodes that differ from the backup, but are left as they are. */
   readonly kept: {
-    /** With `merge`: the number of znodes whose data or ACL differ. */
-    readonly diffCount: number
+    /** With `merge`: the znodes whose data or ACL differ. */
+    readonly differing: readonly ByteString[]
     /** The number of znodes that are not in the backup. */
     readonly extraCount: number
     /** With `mirror`: znodes created after the plan was made. */
@@ -103,7 +103,7 @@ export class SubtreeComparer {
   readonly #maskedAclPaths: ByteString[] = []
   readonly #otherLockPaths = new Set<ByteString>()
   readonly #confirmedAcls = new Set<string>()
-  #diffCount = 0
+  readonly #differingPaths: ByteString[] = []
   #liveZnodeCount = 0
 
   constructor(desiredSubtree: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
@@ -147,18 +147,22 @@ export class SubtreeComparer {
       this.#blockingEphemerals.push(path)
       return
     }
-    const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, readDesiredData(wanted.data))
+    const hasSameData =
+      isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, readDesiredData(wanted.data))
     const hasSameAcl = isSameAcl(acl, wanted.acl)
+    const hasTemporaryAcl = !hasSameAcl && isAclOfUnfinishedRestore(acl)
     if (hasSameAcl && hasAclOrigin(wanted, stat)) this.#confirmedAcls.add(JSON.stringify(wanted.acl))
-    if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
-      this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!hasSameAcl && this.#rule.mode !== 'merge') {
+
+    const keepsLiveZnode = this.#rule.mode === 'merge' || wanted.isOnlyParent
+    if (hasTemporaryAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    else if (!hasSameAcl && !keepsLiveZnode) {
       if (!hasMaskedAclPasswordDigest(acl)) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
       else if (!hasAclOrigin(wanted, stat)) this.#maskedAclPaths.push(path)
     }
-    if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...liveState })
-    if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(hasSameAcl || isAclOfUnfinishedRestore(acl))))
-      this.#diffCount++
+    if (!hasSameData && (!keepsLiveZnode || wanted.isEdited)) this.#sets.push({ znode: wanted, ...liveState })
+
+    const staysDifferent = (!hasSameData && !wanted.isEdited) || (!hasSameAcl && !hasTemporaryAcl)
+    if (staysDifferent && keepsLiveZnode && !wanted.isOnlyParent) this.#differingPaths.push(path)
   }
 
   /** Returns the diff. `unreadablePaths` lists the paths that the walk could not read. */
@@ -215,13 +219,13 @@ export class SubtreeComparer {
   }
 
   #removals(): Pick<SubtreeDiff, 'removes' | 'newestRemovedCzxid' | 'kept'> {
-    const diffCount = this.#diffCount
+    const differing = this.#differingPaths
     const liveOnlyZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
     if (this.#rule.mode !== 'mirror')
       return {
         removes: [],
         newestRemovedCzxid: 0n,
-        kept: { diffCount, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 },
+        kept: { differing, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 },
       }
     const wasCreatedAfterPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
@@ -237,7 +241,7 @@ export class SubtreeComparer {
       removes: znodesToRemove.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
       newestRemovedCzxid: znodesToRemove.map(({ czxid }) => czxid).reduce(maxZxid, 0n),
       kept: {
-        diffCount,
+        differing,
         extraCount: liveOnlyZnodes.length - znodesToRemove.length,
         later: liveOnlyZnodes.filter(wasCreatedAfterPlan).map(({ path }) => path),
         ephemeralCount: liveOnlyZnodes.filter(({ isEphemeral }) => isEphemeral).length,

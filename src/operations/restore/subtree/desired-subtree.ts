@@ -34,6 +34,8 @@ export interface DesiredZnode {
   readonly isEdited?: true
   /** Set if an application needs this counter, so that it is never skipped. */
   readonly isCounterNeeded?: true
+  /** Set if it is wanted only for the znodes below it. If it exists, its data and its ACL stay. */
+  readonly isOnlyParent?: true
 }
 
 export interface DesiredSubtree {
@@ -83,7 +85,10 @@ export class DesiredSubtreeBuilder {
   }
 
   /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
-  add({ path, data, acl, lifetime, createdCount: childrenEverMade, aclOrigin }: BackedUpZnode): void {
+  add(
+    { path, data, acl, lifetime, createdCount: childrenEverMade, aclOrigin }: BackedUpZnode,
+    isOnlyParent = false,
+  ): void {
     const znodeKind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
       if (this.#from === this.#targetRoot && path !== '/' && lifetime !== 'ephemeral')
@@ -110,6 +115,7 @@ export class DesiredSubtreeBuilder {
       acl,
       kind: znodeKind,
       createdCount: childrenEverMade,
+      ...(isOnlyParent && { isOnlyParent }),
       // One transaction can create several znodes, with different ACLs.
       aclOrigin: target === path && this.#chroot === this.#backupChroot ? aclOrigin : undefined,
     })

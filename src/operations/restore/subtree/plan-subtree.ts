@@ -3,7 +3,7 @@
 import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
-import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
+import { DcosctlError, errorMessage, refusedError, usageError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
@@ -22,7 +22,9 @@ import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
+import { suggestUndelete } from '../../../plan/facts/undelete.ts'
 import { defaultMaxBufferBytes } from '../../../plan/facts/zookeeper-server.ts'
+import type { Note } from '../../../plan/notes.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
@@ -33,6 +35,7 @@ import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
 import { assessSchedulers } from '../schedulers/assess-path.ts'
 import { describeAppRestore, planAppSelection, selectApp } from '../schedulers/select-app.ts'
+import { isStateJustBeforeDeletion } from '../undelete/search-logs.ts'
 import { addVolumeNotes } from '../volumes/decide.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
@@ -46,8 +49,39 @@ import {
 import { readBackedUpSubtree, StateNotInBackupError } from './read-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
+/** Where the znodes of a restore by path come from. */
+interface SubtreeOrigin extends Pick<SubtreeRestore, 'source' | 'at' | 'deletion'> {
+  /** Names it at the beginning of a sentence. */
+  readonly name: string
+  readonly manifest?: Manifest
+  readonly stateTimeMs: number
+  /** The transaction of the restored state, where that is one state. */
+  readonly stateZxid?: bigint | undefined
+  /** True if the state is known to be that of the moment before the znodes were deleted. */
+  readonly bringsBackAll?: boolean
+  readonly notes?: readonly Note[]
+}
+
 /**
- * Returns the plan for `restore --only path:…`.
+ * Returns the paths of `--only` and `--into`.
+ * @throws DcosctlError USAGE; REFUSED for a path that is never restored
+ */
+export function parseSubtreePaths(
+  ctx: ClusterContext,
+  options: RestoreOptions,
+  sourceChroot = getChroot(ctx.file),
+): Pick<SubtreeRestore, 'path' | 'into'> {
+  const { scope } = options
+  if (scope.kind !== 'path') throw new TypeError(`asked to plan ${scope.kind}`)
+  rejectInapplicableRestoreOptions(options, ['node'])
+  const path = validateZnodePath('--only path:', scope.path)
+  const into = options.into === undefined ? path : validateZnodePath('--into ', options.into)
+  refuseProtectedPaths(path, into, sourceChroot, getChroot(ctx.file))
+  return { path, into }
+}
+
+/**
+ * Returns the plan for `restore BACKUP --only path:…`.
  * @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged
  */
 export async function planSubtreeRestore(
@@ -55,40 +89,64 @@ export async function planSubtreeRestore(
   manifest: Manifest,
   options: RestoreOptions,
 ): Promise<DcosPlan> {
-  const { scope, into, how, accepted } = options
-  if (scope.kind !== 'path') throw new TypeError(`asked to plan ${scope.kind}`)
-  rejectInapplicableRestoreOptions(options, ['node'])
-  const fromPath = validateZnodePath('--only path:', scope.path)
-  const to = into === undefined ? fromPath : validateZnodePath('--into ', into)
-  const backupChroot = getBackupChroot(manifest)
-  const chroot = getChroot(ctx.file)
-  refuseProtectedPaths(fromPath, to, backupChroot, chroot)
+  parseSubtreePaths(ctx, options, getBackupChroot(manifest))
   const { source, object } = await findZookeeperObject(ctx, manifest, options)
-  const counterOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
-  const baseAction = { source, at: null, path: fromPath, into: to, how, removesUpTo: '0x0', ...counterOptions } as const
-  const zxid = await resolveTargetZxid(ctx, source, object, options)
-  const appOptions = await loadApplicationOptions(ctx, manifest.started, options.forApplications)
+  const at = await resolveTargetZxid(ctx, source, object, options)
+  const { content } = object
+  const isOwnCluster = options.otherCluster === undefined
+  const stateZxid = isOwnCluster && content.kind === 'zookeeper-files' ? BigInt(at ?? content.exactAt) : undefined
+  const stateTimeMs = Date.parse(manifest.started)
+  return planSubtreeRestoreFrom(ctx, options, { name: manifest.backup, manifest, source, at, stateTimeMs, stateZxid })
+}
+
+function nothingToRestoreError({ name, manifest }: SubtreeOrigin, path: string, state: string, ephemeralCount: number) {
+  const backupChroot = manifest ? getBackupChroot(manifest) : ''
+  const relPath = findPathWithoutChroot(path, backupChroot)
+  return refusedError(
+    `${name} has nothing to restore at ${path}, in ${state}${ephemeralCount > 0 ? `: only ${ephemeralCount} ephemeral znodes, whose sessions are gone` : ''}.`,
+    ...(relPath ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${relPath}`] : []),
+    ...(manifest ? [suggest`see what it holds:  dcosctl backup show ${manifest.backup}`] : []),
+  )
+}
+
+/** @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged */
+export async function planSubtreeRestoreFrom(
+  ctx: ClusterContext,
+  options: RestoreOptions,
+  origin: SubtreeOrigin,
+): Promise<DcosPlan> {
+  const { how, accepted } = options
+  const { manifest, source, deletion, at: zxid } = origin
+  const service = options.scope.kind === 'path' ? options.scope.service : undefined
+  const chroot = getChroot(ctx.file)
+  const { path: fromPath, into: to } = parseSubtreePaths(ctx, options, manifest && getBackupChroot(manifest))
+  const baseAction = {
+    source,
+    ...(deletion && { deletion }),
+    ...({ at: zxid, path: fromPath, into: to, how, removesUpTo: '0x0' } as const),
+    ...(options.skipCountersAbove !== undefined && { skipCountersAbove: options.skipCountersAbove }),
+  }
+  const appOptions = await loadApplicationOptions(
+    ctx,
+    new Date(origin.stateTimeMs).toISOString(),
+    options.forApplications,
+  )
+
   const whole = new SubtreePlanComparer(baseAction)
   const {
     wanted: all,
     of,
     login,
-  } = await readBackedUpSubtree(ctx, { ...baseAction, at: zxid }, whole.seeBackedUpZnode).catch((error: unknown) => {
+  } = await readBackedUpSubtree(ctx, baseAction, whole.seeBackedUpZnode).catch((error: unknown) => {
     if (!(error instanceof StateNotInBackupError)) throw error
     throw refusedError(
-      `${manifest.backup} doesn't have this state: ${errorMessage(error)}.`,
+      `${origin.name} doesn't have this state: ${errorMessage(error)}.`,
       suggest`look at another one:  dcosctl backup list`,
     )
   })
-  if (all.znodes.size === 0) {
-    const relPath = findPathWithoutChroot(fromPath, backupChroot)
-    throw refusedError(
-      `${manifest.backup} has nothing to restore at ${fromPath}, in ${of}${all.ephemerals.size > 0 ? `: only ${all.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
-      ...(relPath ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${relPath}`] : []),
-      suggest`see what it holds:  dcosctl backup show ${manifest.backup}`,
-    )
-  }
-  const selection = scope.service?.startsWith('/') ? await planAppSelection(ctx, all, scope.service) : undefined
+  if (all.znodes.size === 0) throw nothingToRestoreError(origin, fromPath, of, all.ephemerals.size)
+
+  const selection = service?.startsWith('/') ? await planAppSelection(ctx, all, service) : undefined
   const app = selection?.app
   const wanted = app ? await selectApp(ctx, all, app) : all
   const comparer = app ? new SubtreePlanComparer(baseAction).seeDesiredSubtree(wanted) : whole
@@ -105,18 +163,25 @@ export async function planSubtreeRestore(
         warnings: warnOfDcosServices(wanted.root),
       }
   const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
-  const assess = (facts: ZookeeperRestoreFacts) =>
+  const assessWith = (facts: ZookeeperRestoreFacts, bringsBackAll: boolean) =>
     askAndAssessApplications(
       ctx,
-      facts,
+      { ...facts, bringsBackAll: bringsBackAll && fromPath === to },
       { ...appOptions, knowsAgents: dcosFacts !== undefined, knowsTasks: dcosFacts !== undefined },
       options.acceptedRisks ?? [],
     )
+  // The members' logs are read only if an application's rules refuse the merge without them.
+  const assess = (facts: ZookeeperRestoreFacts) =>
+    assessWith(facts, origin.bringsBackAll ?? false).catch(async (error: unknown) => {
+      if (!(error instanceof DcosctlError) || how !== 'merge' || origin.stateZxid === undefined) throw error
+      if (await isStateJustBeforeDeletion(ctx, wanted.root, origin.stateZxid)) return assessWith(facts, true)
+      throw offerUndelete(ctx, fromPath, error)
+    })
   const restored = {
     znodes: comparer.schedulerZnodes,
     path: to,
     how,
-    ...(zxid === null && { savedAt: new Date(manifest.started).toISOString() }),
+    ...(zxid === null && manifest && { savedAt: new Date(manifest.started).toISOString() }),
   }
   const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
     withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts), login),
@@ -125,7 +190,6 @@ export async function planSubtreeRestore(
   const { edits } = applications
   const restore: SubtreeRestore = {
     ...baseAction,
-    at: zxid,
     removesUpTo: formatHex(liveZxid),
     ...(edits && { edits }),
     ...(app && { app }),
@@ -169,8 +233,9 @@ export async function planSubtreeRestore(
     masters: listMasterNames(ctx),
     restore,
     size: { backedUp: wanted.znodes.size, live: difference.liveTree.znodeCount },
-    service: scope.service,
+    service,
     notes: [
+      ...(origin.notes ?? []),
       ...schedulers.notes,
       ...(hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison)] : []),
       ...(app ? describeAppRestore(app, difference) : previewNotes),
@@ -181,6 +246,12 @@ export async function planSubtreeRestore(
     stoppedApps: applications.stoppedApps,
   })
   return addVolumeNotes(app ? plan : addApplicationNotes(plan, applications), schedulers.volumes)
+}
+
+/** An undelete loses nothing, so it comes before every way that accepts a loss. */
+function offerUndelete(ctx: ClusterContext, path: string, refusal: DcosctlError): DcosctlError {
+  const undelete = suggestUndelete(ctx.file, path)
+  return undelete ? refusal.withSuggestions([undelete, ...refusal.next]) : refusal
 }
 
 export async function readBackedUpSchedulerZnodes(ctx: ClusterContext, manifest: Manifest, options: RestoreOptions) {
@@ -219,7 +290,7 @@ function refuseProtectedPaths(sourcePath: string, targetPath: string, ...sourceT
   }
 }
 
-async function findZookeeperObject(
+export async function findZookeeperObject(
   ctx: ClusterContext,
   backup: Manifest,
   restoreOptions: RestoreOptions,

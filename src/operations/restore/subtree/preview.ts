@@ -15,7 +15,7 @@ import { isAtOrBelow, pathToByteString } from '../../../formats/zookeeper/znode-
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { toLoss, znodeDeletionLoss } from '../../../plan/losses.ts'
-import { changeNote, lossNote, type Note, warningNote } from '../../../plan/notes.ts'
+import { alsoInReport, changeNote, lossNote, type Note, warningNote } from '../../../plan/notes.ts'
 import { riskNote, unreadableZnodesRisk } from '../../../plan/risks.ts'
 import { formatSessions } from '../applications/znodes.ts'
 import { supportsContainerZnodes } from './changes.ts'
@@ -50,13 +50,22 @@ const toPaths = (znodeKeys: readonly ByteString[]): readonly string[] =>
   znodeKeys.map(znodeKey => znodeKeyToPath(znodeKey === '/' ? '' : znodeKey))
 const formatPaths = (znodeKeys: readonly ByteString[]): string => formatShortList(toPaths(znodeKeys))
 
-function describeChanges({
-  restore,
-  desired,
-  stateLabel,
-  subtreeDiff,
-  restoresSettings,
-}: SubtreePreviewInput): readonly Note[] {
+function describeEmptyDiff({ restore, subtreeDiff, restoresSettings }: SubtreePreviewInput): string {
+  const { kept, blockingEphemerals } = subtreeDiff
+  if (blockingEphemerals.length > 0) return 'Nothing can be restored.'
+  if (restore.deletion) return 'Nothing that it took is missing.'
+  if (kept.differing.length + kept.extraCount > 0) return 'Nothing is missing.'
+  return restoresSettings ? 'Its znodes match the backup already.' : 'Nothing to do: it already matches the backup.'
+}
+
+/** For a plan that is refused: says what it would have done. */
+export function describeCreations({ creates }: Pick<SubtreeDiff, 'creates'>): string {
+  if (creates.length === 0) return 'This restore would create no znode.'
+  return `This restore would create ${formatCount(creates.length, 'znode')}: ${formatPaths(creates.map(getDiffEntryPath))}.`
+}
+
+function describeChanges(input: SubtreePreviewInput): readonly Note[] {
+  const { restore, desired, stateLabel, subtreeDiff } = input
   const { creates, sets, acls, removes, liveTree } = subtreeDiff
   const buildChangeListNote = (actionLabel: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
     changes.length > 0 &&
@@ -66,12 +75,11 @@ function describeChanges({
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const existingZnodeAclEdits = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
-    `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
+    !restore.deletion &&
+      `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
     isSubtreeDiffEmpty(subtreeDiff) &&
       subtreeDiff.unreadable.length === 0 &&
-      changeNote(
-        restoresSettings ? 'Its znodes match the backup already.' : 'Nothing to do: it already matches the backup.',
-      ),
+      alsoInReport(changeNote(describeEmptyDiff(input))),
     buildChangeListNote('Will create', creates),
     buildChangeListNote('Will update the data of', sets),
     buildChangeListNote('Will update the ACL of', existingZnodeAclEdits),
@@ -86,9 +94,14 @@ function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): r
   const { kept, blockingEphemerals: ephemeralsInTheWay } = subtreeDiff
   const { how: mode } = restore
   return omitFalse<Note>(
-    kept.diffCount > 0 &&
-      `Changed since the backup, and kept: ${formatCount(kept.diffCount, 'znode')}. --how overwrite would undo that.`,
+    kept.differing.length > 0 &&
+      alsoInReport(
+        changeNote(
+          `${restore.deletion ? 'Created again with other data or ACLs' : 'Changed since the backup'}, and kept: ${formatCount(kept.differing.length, 'znode')} (${formatPaths(kept.differing)}). To undo that too, add --how overwrite.`,
+        ),
+      ),
     kept.extraCount > 0 &&
+      !restore.deletion &&
       mode !== 'mirror' &&
       `Created since the backup, and kept: ${formatCount(kept.extraCount, 'znode')}. --how mirror would delete them.`,
     kept.extraCount > 0 &&

@@ -1,4 +1,4 @@
-// Reads a subtree of ZooKeeper from a backup.
+// Reads the znodes that a restore by path writes: a subtree of a backup, or what a deletion has taken.
 
 import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
@@ -10,16 +10,18 @@ import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { oncePerContext } from '../../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { RemovedZnodes } from '../../../formats/zookeeper/deleted-znodes.ts'
 import { rebuildAndVerifyZookeeperTree, type ZookeeperInspection } from '../../../formats/zookeeper/inspect.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
-import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
+import { listAncestors, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
 import { selectApp } from '../schedulers/select-app.ts'
+import { type DeletedZnodes, readDeletedZnodes } from '../undelete/read-deleted.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder, type DesiredZnode, editDesiredSubtree } from './desired-subtree.ts'
 
 interface SubtreeRead {
@@ -52,40 +54,115 @@ export async function readBackedUpSubtree(
   return restore.app ? { ...read, wanted: await selectApp(ctx, read.wanted, restore.app) } : read
 }
 
+/** Where the znodes of a restore come from. */
+interface ZnodeSource {
+  readonly chroot: string
+  /** A digest of the znodes that no plan or journal has. */
+  readonly secretDigest: string
+  /** Shows every znode of the tree, and says which of them are to be restored. Returns a description of the state. */
+  visit(onZnode: (path: ByteString, getZnode: () => BackedUpZnode, role: ZnodeRole) => void): Promise<string>
+}
+
+/** A `parent` is created only if it is missing. The `context` is there for the rules of applications. */
+type ZnodeRole = 'restored' | 'parent' | 'context'
+
 async function readWholeSubtree(
   ctx: ClusterContext,
-  { source, at, path, into, edits }: SubtreeRestore,
+  restore: SubtreeRestore,
   observeZnode?: ZnodeObserver,
 ): Promise<SubtreeRead> {
-  const opened = await openBackupObjectPinnedByDigest(ctx, source)
-  const key = JSON.stringify([source.sha256, at, path, into])
+  const { source, deletion, at, path, into, edits } = restore
+  const opened = source && (await openBackupObjectPinnedByDigest(ctx, source))
+  const key = JSON.stringify([source?.sha256, deletion, at, path, into])
   const cache = getLastRead(ctx)
   if (cache.last?.key === key && !observeZnode)
     return { wanted: editDesiredSubtree(cache.last.wanted, edits), of: cache.last.of, login: cache.last.login }
   cache.last?.close()
   delete cache.last
+
+  const znodeSource = opened && !deletion ? toBackupSource(opened, at) : await openDeletionSource(ctx, restore)
   const subtreeBuilder = new DesiredSubtreeBuilder(
     pathToByteString(path),
     pathToByteString(into),
     getChroot(ctx.file),
-    getBackupChroot(opened.manifest),
+    znodeSource.chroot,
   )
-  const visit: ZnodeObserver = (visitedPath, getZnode) => {
-    observeZnode?.(visitedPath, getZnode)
-    if (subtreeBuilder.wants(visitedPath)) subtreeBuilder.add(getZnode())
-  }
-  const { content } = opened.object
-  const of = await (content.kind === 'zookeeper-files'
-    ? fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, visit)
-    : fromZnodes(opened, visit)
-  ).catch((error: unknown) => {
-    subtreeBuilder.close()
-    throw error
-  })
+  const of = await znodeSource
+    .visit((visitedPath, getZnode, role) => {
+      observeZnode?.(visitedPath, getZnode)
+      if (role !== 'context' && subtreeBuilder.wants(visitedPath)) subtreeBuilder.add(getZnode(), role === 'parent')
+    })
+    .catch((error: unknown) => {
+      subtreeBuilder.close()
+      throw error
+    })
+
   const wanted = subtreeBuilder.result()
-  const login = needsOwnLogin(ctx, wanted) ? { auth: deriveLogin(opened) } : {}
+  const login = needsOwnLogin(ctx, wanted) ? { auth: deriveLogin(znodeSource) } : {}
   cache.last = { key, of, login, wanted, close: () => subtreeBuilder.close() }
   return { wanted: editDesiredSubtree(wanted, edits), of, login }
+}
+
+function toBackupSource(opened: OpenedBackupObject, at: string | null): ZnodeSource {
+  const { content, plainSha256 } = opened.object
+  return {
+    chroot: getBackupChroot(opened.manifest),
+    secretDigest: plainSha256,
+    visit(onZnode) {
+      const restoreAll: ZnodeObserver = (path, getZnode) => onZnode(path, getZnode, 'restored')
+      if (content.kind !== 'zookeeper-files') return fromZnodes(opened, restoreAll)
+      return fromFiles(
+        opened,
+        { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) },
+        restoreAll,
+      )
+    },
+  }
+}
+
+async function openDeletionSource(
+  ctx: ClusterContext,
+  { source, deletion, path }: SubtreeRestore,
+): Promise<ZnodeSource> {
+  if (!deletion) throw new OperationError('the plan names neither a backup nor a deletion')
+  const { session, first, last, sha256 } = deletion
+  const range = { session: BigInt(session), firstZxid: BigInt(first), lastZxid: BigInt(last) }
+  const znodes = await readDeletedZnodes(ctx, { path: pathToByteString(path), deletion: range, backup: source, sha256 })
+  if (!znodes)
+    throw new OperationError(`no member that serves has the files from before the deletion at ${first} any more`)
+
+  return {
+    chroot: '',
+    secretDigest: znodes.secretDigest,
+    async visit(onZnode) {
+      await visitDeletion(znodes, onZnode)
+      return `the state before ${first}`
+    },
+  }
+}
+
+/** Shows the tree as it would be at the end of the deletion, had that taken nothing. */
+async function visitDeletion(
+  { tree, deleted, formerParents }: DeletedZnodes,
+  onZnode: Parameters<ZnodeSource['visit']>[0],
+): Promise<void> {
+  const missingParents = new Set(deleted.paths().flatMap(listAncestors))
+  for (const path of deleted.paths()) missingParents.delete(path)
+
+  for await (const batch of tree.parentsFirst()) {
+    for (const [znodeKey, znode] of batch) {
+      const path = znodeKey === '' ? '/' : znodeKey
+      if (deleted.has(path)) continue
+      onZnode(path, () => toBackedUpZnode(path, znode, tree.rules), missingParents.delete(path) ? 'parent' : 'context')
+    }
+  }
+
+  const visitRemoved = (removed: RemovedZnodes, path: ByteString, role: ZnodeRole) => {
+    const znode = removed.get(path)
+    if (znode) onZnode(path, () => toBackedUpZnode(path, znode, tree.rules), role)
+  }
+  for (const path of missingParents) visitRemoved(formerParents, path, 'parent')
+  for (const path of deleted.paths()) visitRemoved(deleted, path, 'restored')
 }
 
 function needsOwnLogin({ file }: ClusterContext, { ancestors, znodes }: DesiredSubtree): boolean {
@@ -94,11 +171,11 @@ function needsOwnLogin({ file }: ClusterContext, { ancestors, znodes }: DesiredS
 }
 
 /**
- * A temporary ACL needs a user. Only the manifest has this digest, no plan or journal. So whoever restores the same
- * backup can finish what a dead run has left, on any host.
+ * A temporary ACL needs a user. No plan or journal has this digest. So whoever restores the same
+ * znodes can finish what a dead run has left, on any host.
  */
-const deriveLogin = ({ object }: OpenedBackupObject): Secret =>
-  new Secret(`dcosctl-restore:${sha256Hex(`login ${object.plainSha256}`)}`)
+const deriveLogin = ({ secretDigest }: ZnodeSource): Secret =>
+  new Secret(`dcosctl-restore:${sha256Hex(`login ${secretDigest}`)}`)
 
 async function fromZnodes({ plain: openPlain }: OpenedBackupObject, visitZnode: ZnodeObserver): Promise<string> {
   const { zxid, claim } = await parseZnodeApiDump(openPlain(), znode => visitZnode(znode.path, () => znode))

@@ -19,7 +19,7 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
     pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)),
     login,
   )
-  const expectedText = `${check.into} as in the backup`
+  const expectedText = `${check.into} as ${check.deletion ? 'before the deletion' : 'in the backup'}`
   const { afterStop } = check
   // A pause has started the schedulers, and they have written since.
   if (afterStop !== undefined && (run?.steps?.get(afterStop)?.attempt ?? 1) > 1)

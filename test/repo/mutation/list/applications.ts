@@ -183,8 +183,8 @@ export const applicationMutations: readonly Mutation[] = [
     'merge',
     'A merge also moves the numbers forward.',
     'src/operations/restore/subtree/compare.ts',
-    "!== 'merge' || wanted.isEdited",
-    "!== 'merge'",
+    '!keepsLiveZnode || wanted.isEdited',
+    '!keepsLiveZnode',
     'restore-kafka',
   ),
 ]

@@ -67,11 +67,11 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
     const host = async (name: string): Promise<Host> => {
       const index = members.findIndex(member => member.name === name)
       const member = members[index] as EnsembleMember
-      const sh = (script: string, { variables }: Pick<RunScriptOptions, 'variables'>) => {
+      const sh = (script: string, { variables, args = [] }: Pick<RunScriptOptions, 'variables' | 'args'>) => {
         const root = copyWithDamage(member, damages[name] ?? {}, copies[index])
         const text = withVariables(script, { ...variables, root, dataDir: root, dataLogDir: root, logRoot: root })
         try {
-          return execFileSync('sh', ['-c', text], { maxBuffer: 1 << 28, stdio: 'pipe' })
+          return execFileSync('sh', ['-c', text, 'sh', ...args], { maxBuffer: 1 << 28, stdio: 'pipe' })
         } catch (error) {
           const { status, stderr } = error as { status: number; stderr: Buffer }
           throw new ScriptFailedError(name, status, String(stderr), 'a script')

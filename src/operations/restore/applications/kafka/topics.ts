@@ -115,9 +115,11 @@ export function planKafkaTopics(
   const topicsFollowingDisks = [...planByTopic].flatMap(([topicName, { differsFromBackup }]) =>
     differsFromBackup && !rebuilt.includes(topicName) ? [topicName] : [],
   )
-  const leaderRisks = findLeaderRisks(root, partitionPlans, reports)
+  // Without its znode, nobody can change a partition's leader or its in-sync replicas.
+  const hasCurrentLeaders = kafka.bringsBackAll === true && reports.length === 0
+  const leaderRisks = hasCurrentLeaders ? [] : findLeaderRisks(root, partitionPlans, reports)
   const topicsLoss = `the loss of Kafka's topics at ${root}`
-  const losesNewTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
+  const losesNewTopics = !kafka.bringsBackAll && !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     topicsWithMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
       // A lost topic that this restore or its list leaves out may come back with the next one, which takes its

@@ -1,0 +1,43 @@
+// Guards of `restore --undelete`.
+import type { Mutation } from '../mutation.ts'
+
+const source = 'src/operations/restore'
+const tests = 'test/unit/operations/restore/undelete'
+
+export const undeleteMutations: readonly Mutation[] = [
+  {
+    name: 'undelete/no-guess',
+    rule: 'No deletion is chosen that has left the path a lasting child.',
+    file: `${source}/undelete/choose-deletion.ts`,
+    find: 'other !== deletion && tookSurvivor(other)',
+    replace: 'false',
+    tests: [`${tests}/choose-deletion.test.ts`],
+  },
+  {
+    name: 'undelete/only-its-znodes',
+    rule: 'An undelete changes no parent that exists.',
+    file: `${source}/subtree/compare.ts`,
+    find: "this.#rule.mode === 'merge' || wanted.isOnlyParent",
+    replace: "this.#rule.mode === 'merge'",
+    tests: [`${tests}/undelete.test.ts`],
+    testTitle: 'with overwrite',
+  },
+  {
+    name: 'undelete/same-znodes',
+    rule: 'A resume restores the znodes of the plan, or none.',
+    file: `${source}/undelete/read-deleted.ts`,
+    find: 'copy.sha256 === query.sha256',
+    replace: 'true',
+    tests: [`${tests}/undelete.test.ts`],
+    testTitle: 'reads another member',
+  },
+  {
+    name: 'undelete/merge-lacks-writes',
+    rule: 'A merge of a state after which the deleted path was written needs its acceptances.',
+    file: `${source}/undelete/search-logs.ts`,
+    find: '&& deletion.lastWriteZxid <= stateZxid',
+    replace: '',
+    tests: [`${tests}/undelete.test.ts`],
+    testTitle: 'need no acceptance',
+  },
+]
