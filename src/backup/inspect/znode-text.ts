@@ -8,7 +8,7 @@ import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts
 import { decodeZookeeperText } from '../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { ReplayRulesVersion } from '../../formats/zookeeper/replay.ts'
-import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../formats/zookeeper/tree.ts'
+import { CONTAINER_OWNER, decodeTtlOwner, getClientVisibleOwner, type Znode } from '../../formats/zookeeper/tree.ts'
 import { alignColumns } from './columns.ts'
 import { childMatcher, pathToZnodeKey } from './subtree.ts'
 
@@ -69,7 +69,7 @@ function lifetime({ ephemeralOwner: ownerId }: Znode, replayRules: ReplayRulesVe
   if (getClientVisibleOwner(ownerId, replayRules) !== 0n) return `as long as session ${formatHex(ownerId)} (ephemeral)`
   return ownerId === CONTAINER_OWNER
     ? 'until its last child is deleted (container)'
-    : `${ownerId & 0xff_ffff_ffffn} ms after its last change (TTL)`
+    : `${decodeTtlOwner(ownerId)} ms after its last change (TTL)`
 }
 
 /** Formats an ACL entry the way zkCli.sh does. */

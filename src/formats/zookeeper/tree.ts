@@ -96,3 +96,4 @@ export function getClientVisibleOwner(ephemeralOwner: bigint, replayRules: '3.4'
 }
 
 export const encodeTtlOwner = (ttlMs: bigint): bigint => (TTL_MARK << 40n) | BigInt.asUintN(40, ttlMs)
+export const decodeTtlOwner = (ephemeralOwner: bigint): bigint => BigInt.asUintN(40, ephemeralOwner)

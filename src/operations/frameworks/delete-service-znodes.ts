@@ -17,7 +17,6 @@ const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtr
   znodes: new Map(),
   ancestors: [],
   ephemerals: new Set(),
-  ttlZnodeCount: 0,
   members: 0,
 })
 

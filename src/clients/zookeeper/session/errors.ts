@@ -62,6 +62,7 @@ export class ZookeeperConnectionLostError extends ZooKeeperError {
 /** The error codes of apache/zookeeper `KeeperException.Code`. */
 export const zookeeperErrorCodes = {
   connectionLoss: -4,
+  unimplemented: -6,
   badArguments: -8,
   noNode: -101,
   noAuth: -102,
@@ -95,7 +96,7 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-3, ['that its data is inconsistent (DataInconsistency)', suggesting(suggest`compare the servers:  dcosctl check`)]],
   [-5, ["that it can't decode the request (MarshallingError)", readLog]],
   [
-    -6,
+    zookeeperErrorCodes.unimplemented,
     [
       'that its version or settings lack this operation (Unimplemented)',
       suggesting(suggest`see its version:  dcosctl status`),

@@ -14,6 +14,7 @@ export interface BackedUpZnode {
   readonly data: Buffer | null
   readonly acl: readonly Acl[]
   readonly lifetime: 'persistent' | 'ephemeral' | 'container' | 'ttl'
+  readonly ttlMs?: bigint | undefined
   readonly createdCount: number
   readonly aclOrigin?: string | undefined
 }

@@ -106,6 +106,26 @@ function describeEnd({ service: { name, instances, wantedCount }, ended }: Fate)
 const losesTooMany = (service: Service, lost: number): boolean =>
   service.holds === 'volume' && lost > 0 && lost + countDown(service) > countSpare(service)
 
+/** Several instances are there so that one always serves. A single instance is down for any restart. */
+function losesAll({ service, ended }: Fate): boolean {
+  const serving = service.instances.filter(({ mayServe }) => mayServe)
+  return service.wantedCount > 1 && serving.length > 0 && serving.every(instance => ended.includes(instance))
+}
+
+function getSeverity(fate: Fate): 'down' | 'severe' | 'others' {
+  if (losesAll(fate)) return 'down'
+  if (losesTooMany(fate.service, fate.ended.filter(({ mayServe }) => mayServe).length)) return 'severe'
+  return 'others'
+}
+
+const noteAllLost = (fates: readonly Fate[]): KeyNote =>
+  riskNote({
+    name: endNewerTasksRisk,
+    description: 'These services lose ALL their instances at once',
+    items: fates.map(describeEnd),
+    extent: fates.map(({ service }) => service.name),
+  })
+
 const noteTooMany = (lines: readonly string[], services: readonly Service[]): KeyNote =>
   riskNote({
     name: endNewerTasksRisk,
@@ -167,9 +187,13 @@ export function assessRestarts(facts: RestartFacts): Restarts {
   const fates = facts.services
     .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
     .flatMap(service => findFate(service, facts, before, after))
-  const { severe = [], others = [] } = Object.groupBy(
+  const {
+    down = [],
+    severe = [],
+    others = [],
+  } = Object.groupBy(
     fates.filter(({ ended }) => ended.length > 0),
-    fate => (losesTooMany(fate.service, fate.ended.filter(({ mayServe }) => mayServe).length) ? 'severe' : 'others'),
+    getSeverity,
   )
   const served = fates.flatMap(({ service: { name, kind, isIgnored }, expected: instances, canReturn }) =>
     instances > 0 && !isIgnored && awaitedServiceNameSchema.safeParse(name).success
@@ -178,6 +202,7 @@ export function assessRestarts(facts: RestartFacts): Restarts {
   )
   return {
     notes: omitFalse(
+      down.length > 0 && noteAllLost(down),
       severe.length > 0 &&
         noteTooMany(
           severe.map(describeEnd),

@@ -29,19 +29,26 @@ export const getZnodeChangePath = (change: ZnodeChange): ByteString =>
  * and removed in one transaction.
  */
 const tempChildName = 'dcosctl-counts'
-const containerFlag = 4
+
+/** The request that creates each kind of znode, and its flag (apache/zookeeper CreateMode.java). */
+export const createModes = {
+  persistent: { opCode: opCodes.create, flag: 0 },
+  container: { opCode: opCodes.createContainer, flag: 4 },
+  ttl: { opCode: opCodes.createTtl, flag: 5 },
+} as const
 
 export const countMultiOps = ({ kind }: ZnodeChange): number => (kind === 'count' ? 2 : 1)
 
 export function encodeZnodeChangeAsMultiOp(writer: FrameWriter, change: ZnodeChange): void {
   switch (change.kind) {
     case 'create': {
-      const { path, data, kind: znodeKind } = change.znode
-      const isContainer = znodeKind === 'container'
-      writeMultiHeader(writer, isContainer ? opCodes.createContainer : opCodes.create)
+      const { path, data, kind: znodeKind, ttlMs = 0n } = change.znode
+      const { opCode, flag } = createModes[znodeKind]
+      writeMultiHeader(writer, opCode)
       writer.string(path).buffer(readDesiredData(data))
       writeAcl(writer, change.acl)
-      writer.int(isContainer ? containerFlag : 0)
+      writer.int(flag)
+      if (znodeKind === 'ttl') writer.long(ttlMs)
       return
     }
     case 'set':

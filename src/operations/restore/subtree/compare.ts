@@ -104,6 +104,8 @@ export class SubtreeComparer {
   readonly #otherLockPaths = new Set<ByteString>()
   readonly #confirmedAcls = new Set<string>()
   readonly #differingPaths: ByteString[] = []
+  /** Live znodes that have a TTL in the backup, which these servers can't give them. A mirror leaves them. */
+  readonly #existingLeases: ByteString[] = []
   #liveZnodeCount = 0
 
   constructor(desiredSubtree: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
@@ -138,7 +140,8 @@ export class SubtreeComparer {
     if (!wanted) {
       // A quota is the server's setting, so only a mirror that names it deletes it.
       if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
-      if (!this.#subtree.ephemerals.has(path))
+      if (this.#subtree.withoutTtl?.leftOut.has(path)) this.#existingLeases.push(path)
+      else if (!this.#subtree.ephemerals.has(path))
         this.#extraZnodes.push({ path, ...liveState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
       return
     }
@@ -233,7 +236,7 @@ export class SubtreeComparer {
       for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
     }
     for (const znode of liveOnlyZnodes) if (znode.isEphemeral || wasCreatedAfterPlan(znode)) keepWithParents(znode.path)
-    for (const otherLockPath of this.#otherLockPaths) keepWithParents(otherLockPath)
+    for (const path of [...this.#otherLockPaths, ...this.#existingLeases]) keepWithParents(path)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
     for (const ephemPath of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemPath)) keepWithParents(ephemPath)
     const znodesToRemove = liveOnlyZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()

@@ -25,7 +25,8 @@ export interface DesiredZnode {
   readonly path: ByteString
   readonly data: DesiredData
   readonly acl: readonly Acl[]
-  readonly kind: 'persistent' | 'container'
+  readonly kind: 'persistent' | 'container' | 'ttl'
+  readonly ttlMs?: bigint | undefined
   /** The number of children ever created, which is also the next sequential child's number. */
   readonly createdCount: number
   /** A live znode with the same `toAclOrigin` has this ACL. */
@@ -52,8 +53,8 @@ export interface DesiredSubtree {
   readonly ephemerals: ReadonlySet<ByteString>
   /** Znodes that stay as they are, with all below them. */
   readonly keptPaths?: ReadonlySet<ByteString>
-  /** The number of TTL znodes, which are restored as persistent ones. */
-  readonly ttlZnodeCount: number
+  /** Set if the servers have no TTLs: the TTL znodes that are left out, and those that must be persistent parents. */
+  readonly withoutTtl?: { readonly leftOut: ReadonlySet<ByteString>; readonly madePersistent: readonly ByteString[] }
   /** The number of membership znodes of Mesos' replicated logs, which are never restored. */
   readonly members: number
 }
@@ -69,7 +70,6 @@ export class DesiredSubtreeBuilder {
   readonly #ephemeralPaths = new Set<ByteString>()
   readonly #otherLocks = new Set<ByteString>()
   readonly #dataStore = new DesiredDataStore()
-  #ttlZnodeCount = 0
   #mesosLogMemberCount = 0
 
   constructor(sourceRoot: ByteString, targetRoot: ByteString, targetChroot = '', backupChroot = targetChroot) {
@@ -86,13 +86,13 @@ export class DesiredSubtreeBuilder {
 
   /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
   add(
-    { path, data, acl, lifetime, createdCount: childrenEverMade, aclOrigin }: BackedUpZnode,
+    { path, data, acl, lifetime, ttlMs, createdCount: childrenEverMade, aclOrigin }: BackedUpZnode,
     isOnlyParent = false,
   ): void {
-    const znodeKind = lifetime === 'container' ? 'container' : 'persistent'
+    const znodeKind = lifetime === 'ephemeral' ? 'persistent' : lifetime
     if (!isAtOrBelow(path, this.#from)) {
       if (this.#from === this.#targetRoot && path !== '/' && lifetime !== 'ephemeral')
-        this.#ancestorByPath.set(path, { path, data, acl, kind: znodeKind, createdCount: 0 })
+        this.#ancestorByPath.set(path, { path, data, acl, kind: znodeKind, ttlMs, createdCount: 0 })
       return
     }
     if (mesosLogReplicaZnodePaths.some(replicasPath => path !== replicasPath && isAtOrBelow(path, replicasPath))) {
@@ -108,12 +108,12 @@ export class DesiredSubtreeBuilder {
       this.#ephemeralPaths.add(target)
       return
     }
-    if (lifetime === 'ttl') this.#ttlZnodeCount++
     this.#znodes.set(target, {
       path: target,
       data: this.#dataStore.keep(data),
       acl,
       kind: znodeKind,
+      ttlMs,
       createdCount: childrenEverMade,
       ...(isOnlyParent && { isOnlyParent }),
       // One transaction can create several znodes, with different ACLs.
@@ -136,7 +136,6 @@ export class DesiredSubtreeBuilder {
       znodes: this.#znodes,
       ancestors: listAncestors(this.#targetRoot).map(path => this.#ancestorByPath.get(path) ?? emptyZnode(path)),
       ephemerals: this.#ephemeralPaths,
-      ttlZnodeCount: this.#ttlZnodeCount,
       members: this.#mesosLogMemberCount,
     }
   }

@@ -109,6 +109,12 @@ function nothingToRestoreError({ name, manifest }: SubtreeOrigin, path: string, 
   )
 }
 
+const onlyTtlZnodesError = (path: string): DcosctlError =>
+  refusedError(
+    `All znodes at ${path} have a TTL. These servers have no TTLs, so the znodes would never expire there.`,
+    'let their application create them again, or set extendedTypesEnabled=true on ZooKeeper 3.5.4 or newer',
+  )
+
 /** @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged */
 export async function planSubtreeRestoreFrom(
   ctx: ClusterContext,
@@ -144,6 +150,7 @@ export async function planSubtreeRestoreFrom(
       suggest`look at another one:  dcosctl backup list`,
     )
   })
+  if (all.znodes.size === 0 && all.withoutTtl) throw onlyTtlZnodesError(fromPath)
   if (all.znodes.size === 0) throw nothingToRestoreError(origin, fromPath, of, all.ephemerals.size)
 
   const selection = service?.startsWith('/') ? await planAppSelection(ctx, all, service) : undefined

@@ -151,7 +151,7 @@ function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
     containerCreateCount > 0 &&
       !supportsContainerZnodes(oldestZookeeperVersion) &&
       `${formatCount(containerCreateCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
-    desired.ttlZnodeCount > 0 && `${formatCount(desired.ttlZnodeCount, 'TTL znode')} will become persistent znodes.`,
+    ...describeLostTtls(desired),
     large.length > 0 &&
       warningNote(
         `Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`,
@@ -160,6 +160,16 @@ function describeLosses(previewInput: SubtreePreviewInput): readonly Note[] {
       ),
     'Restored znodes get new versions, zxids and times.',
   )
+}
+
+function describeLostTtls({ withoutTtl }: DesiredSubtree): readonly Note[] {
+  if (!withoutTtl) return []
+  const { leftOut, madePersistent } = withoutTtl
+  return omitFalse(
+    leftOut.size > 0 && `Not restored, because the servers have no TTLs: ${formatPaths([...leftOut])}.`,
+    madePersistent.length > 0 &&
+      `The servers have no TTLs, so these parents of lasting znodes never expire: ${formatPaths(madePersistent)}.`,
+  ).map(text => alsoInReport(changeNote(text)))
 }
 
 /** The least that a request has besides a znode's path and data: its headers, and the check of the lock. */

@@ -15,7 +15,7 @@ import { rebuildAndVerifyZookeeperTree, type ZookeeperInspection } from '../../.
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
-import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
+import { CONTAINER_OWNER, decodeTtlOwner, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
 import { listAncestors, pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
@@ -23,6 +23,7 @@ import { getBackupChroot } from '../../../store/restorable.ts'
 import { selectApp } from '../schedulers/select-app.ts'
 import { type DeletedZnodes, readDeletedZnodes } from '../undelete/read-deleted.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder, type DesiredZnode, editDesiredSubtree } from './desired-subtree.ts'
+import { fitTtlsToServers } from './ttls.ts'
 
 interface SubtreeRead {
   readonly wanted: DesiredSubtree
@@ -97,7 +98,7 @@ async function readWholeSubtree(
       throw error
     })
 
-  const wanted = subtreeBuilder.result()
+  const wanted = await fitTtlsToServers(ctx, subtreeBuilder.result())
   const login = needsOwnLogin(ctx, wanted) ? { auth: deriveLogin(znodeSource) } : {}
   cache.last = { key, of, login, wanted, close: () => subtreeBuilder.close() }
   return { wanted: editDesiredSubtree(wanted, edits), of, login }
@@ -229,11 +230,13 @@ function toBackedUpZnode(
   { data, acl, ephemeralOwner, cversion, czxid, ctime, aversion }: Znode,
   replayRules: ReplayRulesVersion,
 ): BackedUpZnode {
+  const lifetime = getLifetime(ephemeralOwner, replayRules)
   return {
     path,
     data: data && Buffer.from(data),
     acl: acl ?? [],
-    lifetime: getLifetime(ephemeralOwner, replayRules),
+    lifetime,
+    ttlMs: lifetime === 'ttl' ? decodeTtlOwner(ephemeralOwner) : undefined,
     createdCount: cversion,
     aclOrigin: toAclOrigin(czxid, ctime, aversion),
   }

@@ -40,7 +40,7 @@ const meanings: Readonly<Record<string, string>> = {
   'empty-group': 'No file defines an app in the group that `--prune` names, so all its apps are deleted.',
   'empty-machine': 'The machine has no role or cluster id, so only its host key and address identify it.',
   'end-newer-tasks':
-    'Schedulers may end the tasks that are newer than the restored data. A restore needs it if a service with volumes loses more instances at once than it can spare.',
+    'Schedulers may end the tasks that are newer than the restored data. A restore needs it if a service loses all of its several instances, or if one with volumes loses more than it can spare.',
   'known-bug': 'This release of ZooKeeper is known to lose data, or lacks a security fix that the running one has.',
   'kraft-migration':
     'Kafka has begun to migrate to KRaft, and the restored metadata may contradict that of its controllers.',

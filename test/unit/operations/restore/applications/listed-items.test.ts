@@ -137,7 +137,6 @@ describe('BookKeeper', () => {
       znodes: new Map(),
       ancestors: [],
       ephemerals: new Set<string>(),
-      ttlZnodeCount: 0,
       members: 0,
     }
     const desired = editDesiredSubtree(subtree, edits)

@@ -104,11 +104,18 @@ describe('the plan', () => {
     expect(await cluster([]).assess()).toMatchObject({ text: '', needs: [] })
   })
 
-  test('names apps and SDK services, and needs nothing for an app without volumes or for one broker', async () => {
+  test('names a service that loses one broker, and needs nothing for it', async () => {
+    expect(await cluster([1]).assess()).toMatchObject({
+      text: expect.stringContaining('data/kafka: 1 of 3 instances'),
+      needs: [],
+    })
+  })
+
+  test('begins with the apps that lose all their instances, and needs end-newer-tasks for them', async () => {
     const { text, needs } = await cluster(['shop_web', 1]).assess()
 
-    expect(text).toMatch(/\/shop\/web: 2 of 2 instances\n.*data\/kafka: 1 of 3 instances/)
-    expect(needs).toEqual([])
+    expect(text).toMatch(/^These services lose ALL .*\n.*\/shop\/web: 2 of 2 instances\n.*\n.*data\/kafka: 1 of 3/)
+    expect(needs).toEqual(['end-newer-tasks'])
   })
 
   test.for([
@@ -122,12 +129,12 @@ describe('the plan', () => {
   })
 
   test('needs an acceptance for each service that can not return', async () => {
-    const site = cluster(['shop_web', 1])
+    const site = cluster([1])
 
     expect((await site.assess(['a1'])).needs).toEqual([])
     expect((await site.assess(['a2'])).needs).toEqual(['app-outage:data/kafka'])
-    const all = await site.assess(['a1', 'a2', 'a3'])
-    expect(all.needs).toEqual(['app-outage:/shop/web', 'app-outage:data/kafka'])
+    const all = await cluster(['shop_web', 1]).assess(['a1', 'a2', 'a3'])
+    expect(all.needs).toEqual(['end-newer-tasks', 'app-outage:/shop/web', 'app-outage:data/kafka'])
     expect(all.text).toContain('/shop/web stays at 0 of 2 instances: no agent is active')
     site.fake.agent('a2').reserved = []
     expect((await site.assess()).needs).toEqual(['app-outage:data/kafka'])

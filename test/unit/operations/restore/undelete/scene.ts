@@ -50,6 +50,10 @@ function toClient(pipe: BatchClient) {
     read,
     remove,
     create,
+    lease: (path: string, ttlMs: bigint) =>
+      pipe.call(opCodes.createTtl, `lease ${path}`, to =>
+        to.string(path).buffer(null).int(1).int(31).string('world').string('anyone').int(5).long(ttlMs),
+      ),
     async createAll(paths: string): Promise<void> {
       for (const path of paths.split(' ')) await create(path, `data of ${path}`)
     },
