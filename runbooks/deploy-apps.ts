@@ -6,7 +6,7 @@ import type { ActionOf } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { isNamedBy, sortByDependencies } from '../src/plan/facts/dependencies.ts'
-import { toLoss } from '../src/plan/losses.ts'
+import { appDeletionLoss, toLoss } from '../src/plan/losses.ts'
 import { alsoInReport, changeNote, lossNote, type Note, toPlanNotes } from '../src/plan/notes.ts'
 import type { RunbookName } from '../src/plan/runbooks.ts'
 import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
@@ -236,7 +236,7 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
         `Will delete, with all tasks: ${formatShortList(appsToRemove.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
         [
           toLoss(
-            'the deletion of apps',
+            appDeletionLoss,
             appsToRemove.map(({ id }) => id),
           ),
         ],

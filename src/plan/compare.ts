@@ -44,6 +44,7 @@ const backupsAndTrials: ReadonlySet<Action['do']> = new Set([
   'take-backup',
   'take-second-backup',
   'back-up-before-restore',
+  'save-apps',
   'copy-backup',
   'rehearse-member',
   'rehearse-node',

@@ -95,7 +95,7 @@ export function describeUncompared({ release, unrecorded }: ApprovedPlan): strin
     : `dcosctl ${release} saved this plan, so losses without names or numbers were not compared.`
 }
 
-const listLosses = ({ notes, accepted }: DcosPlan): readonly Loss[] =>
+export const listLosses = ({ notes, accepted }: DcosPlan): readonly Loss[] =>
   [...notes, ...accepted].flatMap(({ losses = [] }) => losses)
 
 /** Returns the services that may lose more than they can spare. */

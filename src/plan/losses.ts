@@ -36,6 +36,7 @@ export const znodeDeletionLoss = (count: number, newestCzxid: string): Loss => (
   newestCzxid,
 })
 
+export const appDeletionLoss = 'the deletion of apps'
 export const volumesLoss = 'the loss of persistent volumes'
 export const restartedTasksLoss = 'the end of tasks that were started again since the backup'
 

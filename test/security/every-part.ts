@@ -93,6 +93,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   },
   'add-settings': { do: 'add-settings', node: 'm1', lines: ['fips-mode=false'], logback: true },
   'remove-settings': { do: 'remove-settings', node: 'm1', lines: ['fips-mode=false'] },
+  'save-apps': { do: 'save-apps', ids: ['/shop/web'], store: null, encryption: 'none' },
   'back-up-before-restore': {
     do: 'back-up-before-restore',
     store: 's3://backups',

@@ -2,6 +2,7 @@
 
 import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.ts'
 import { OperationError, refusedError } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { cancelDeploymentWithoutRollback } from '../../clients/marathon/apps.ts'
 import { fetchDeploymentActions, listCreatedIds } from '../../clients/marathon/deployment-actions.ts'
@@ -10,7 +11,8 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addNotes, stopNote } from '../../plan/notes.ts'
+import { appDeletionLoss, toLoss } from '../../plan/losses.ts'
+import { addNotes, lossNote, stopNote } from '../../plan/notes.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-deployment.ts'
 import { withVolumesOfDeletedApps } from './lost-volumes.ts'
@@ -51,7 +53,10 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
   const noted = addNotes(plan, [...listRollbackNotes(rollback), ...(isInSteps ? [interruptionNote] : [])])
   const { marathon } = await findMarathonLeader(ctx)
   const createdIds = listCreatedIds(await fetchDeploymentActions(marathon, deployment.id))
-  return createdIds.length === 0 ? noted : withVolumesOfDeletedApps(ctx, noted, await fetchLiveApps(ctx), createdIds)
+  if (createdIds.length === 0) return noted
+
+  const deletion = lossNote(`Will delete: ${formatShortList(createdIds)}.`, [toLoss(appDeletionLoss, createdIds)])
+  return withVolumesOfDeletedApps(ctx, addNotes(noted, [deletion]), await fetchLiveApps(ctx), createdIds)
 }
 
 const interruptionNote = stopNote(

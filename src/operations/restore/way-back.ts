@@ -12,16 +12,24 @@ import { toStoreFlag, withStoreTimeLimit } from '../../cluster/context/stores.ts
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { findMetronomeLeader } from '../../cluster/discovery/metronome.ts'
+import type { StepContext } from '../../engine/ports.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
-import type { ActionOf } from '../../plan/actions.ts'
+import type { Action, ActionOf } from '../../plan/actions.ts'
 import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import { optionalStep, stage, step } from '../../plan/builders.ts'
 import { applyConsent } from '../../plan/consent.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes, wayBackNote } from '../../plan/notes.ts'
 import { riskNote } from '../../plan/risks.ts'
-import { type Acceptance, type ActionData, isAccepted, listTopLevelSteps, type Plan } from '../../plan/types.ts'
+import {
+  type Acceptance,
+  type ActionData,
+  isAccepted,
+  listTopLevelSteps,
+  type Plan,
+  type Step,
+} from '../../plan/types.ts'
 import { getNameOfBackupBeforeRestore } from '../../store/manifest.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
@@ -66,16 +74,26 @@ export async function withBackupFirst(
   })
   const mayFail = isAccepted(accepted, noWayBackRisk)
   // What clients write between this backup and the stop is in no copy, so the new data is staged before.
-  const isWork = (kind: string) => (savesMemory ? kind === 'during' : kind !== 'gate')
-  const firstWork = plan.stages.findIndex(({ parts }) => parts.some(({ kind }) => isWork(kind)))
+  const firstWork = savesMemory ? findFirstStop(plan) : findFirstWork(plan)
   if (firstWork === -1) return plan
-  const backupStage = stage('way-back', 'Keep a way back', [mayFail ? optionalStep(backUp) : backUp])
   const purpose = back ? 'The result prints the command that goes back to it.' : 'It knows the newer volumes.'
-  return addNotes({ ...plan, stages: plan.stages.toSpliced(firstWork, 0, backupStage) }, [
+  return addNotes(withWayBackStage(plan, mayFail ? optionalStep(backUp) : backUp, firstWork), [
     wayBackNote(`The run begins with a backup, which is kept for ${daysKeptAfterRestore} days. ${purpose}`),
     ...(mayFail ? [noteNoWayBack("If the present data can't be backed up, the run goes on without that.")] : []),
   ])
 }
+
+const findFirstWork = ({ stages }: DcosPlan): number =>
+  stages.findIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
+
+const findFirstStop = ({ stages }: DcosPlan): number =>
+  stages.findIndex(({ parts }) => parts.some(({ kind }) => kind === 'during'))
+
+/** Puts the step after the plan's first checks, and before its first change. */
+export const withWayBackStage = (plan: DcosPlan, keep: Step<Action>, position = findFirstWork(plan)): DcosPlan => ({
+  ...plan,
+  stages: plan.stages.toSpliced(position, 0, stage('way-back', 'Keep a way back', [keep])),
+})
 
 const doesZookeeperAnswer = (ctx: ClusterContext): Promise<boolean> =>
   discoverEnsembleFacts(ctx, 'api').then(
@@ -118,38 +136,46 @@ export const backUpBeforeRestoreHandler: ActionHandler<'back-up-before-restore'>
     )
   },
 
-  async perform(action, ctx, stepContext) {
-    const { back, keepsVolumes, fromMemoryWithin } = action
-    const { signal, log } = stepContext
-    const timeLimit = fromMemoryWithin === undefined ? undefined : AbortSignal.timeout(fromMemoryWithin * 1000)
-    const limitedSignal = timeLimit ? AbortSignal.any([signal, timeLimit]) : signal
-    const take = async (way: 'files' | 'api') =>
-      takeBackup(
-        toTakeBackup(action, way, await listObjects(ctx, action, way)),
-        ctx,
-        { ...stepContext, signal: limitedSignal, run: getNameOfBackupBeforeRestore(stepContext.run) },
-        { run: stepContext.run, ...(back && { only: back.only }), ...(keepsVolumes && { keepsVolumes }) },
-      )
-    const way = timeLimit ? 'api' : getBackupStrategyForClusterKind(ctx).defaultMethod
-    try {
-      // A restore by path needs no access to the files, so the account may have none.
-      return await take(way).catch((error: unknown) => {
-        if (way === 'api' || !readsZookeeper(action) || signal.aborted || error instanceof StoreError) throw error
-        log(`reading ZooKeeper through its API: ${errorMessage(error)}`)
-        return take('api')
-      })
-    } catch (error) {
-      if (signal.aborted) throw error
-      throw new DcosctlError('FAILED', {
-        what: timeLimit?.aborted
-          ? `ZooKeeper's tree could not be saved within ${formatDuration(fromMemoryWithin ?? 0)}`
-          : errorMessage(error),
-        next: [
-          suggest`to do without this backup, abandon the run, and repeat its command with:  --accept ${noWayBackRisk} --reason '…'`,
-        ],
-      })
-    }
-  },
+  perform: (action, ctx, stepContext) =>
+    takeBackupBeforeChange(action, ctx, stepContext, getNameOfBackupBeforeRestore(stepContext.run)),
+}
+
+export async function takeBackupBeforeChange(
+  action: BackUpFirst,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+  backupName: string,
+): Promise<string> {
+  const { back, keepsVolumes, fromMemoryWithin } = action
+  const { signal, log } = stepContext
+  const timeLimit = fromMemoryWithin === undefined ? undefined : AbortSignal.timeout(fromMemoryWithin * 1000)
+  const limitedSignal = timeLimit ? AbortSignal.any([signal, timeLimit]) : signal
+  const take = async (way: 'files' | 'api') =>
+    takeBackup(
+      toTakeBackup(action, way, await listObjects(ctx, action, way)),
+      ctx,
+      { ...stepContext, signal: limitedSignal, run: backupName },
+      { run: stepContext.run, ...(back && { only: back.only }), ...(keepsVolumes && { keepsVolumes }) },
+    )
+  const way = timeLimit ? 'api' : getBackupStrategyForClusterKind(ctx).defaultMethod
+  try {
+    // A restore by path needs no access to the files, so the account may have none.
+    return await take(way).catch((error: unknown) => {
+      if (way === 'api' || !readsZookeeper(action) || signal.aborted || error instanceof StoreError) throw error
+      log(`reading ZooKeeper through its API: ${errorMessage(error)}`)
+      return take('api')
+    })
+  } catch (error) {
+    if (signal.aborted) throw error
+    throw new DcosctlError('FAILED', {
+      what: timeLimit?.aborted
+        ? `ZooKeeper's tree could not be saved within ${formatDuration(fromMemoryWithin ?? 0)}`
+        : errorMessage(error),
+      next: [
+        suggest`to do without this backup, abandon the run, and repeat its command with:  --accept ${noWayBackRisk} --reason '…'`,
+      ],
+    })
+  }
 }
 
 const toTakeBackup = (

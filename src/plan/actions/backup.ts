@@ -4,7 +4,14 @@ import { z } from 'zod'
 import { formatDuration } from '../../base/text/durations.ts'
 import { backupObjectKinds, backupPurposeSchema, omissionKindSchema } from '../backup-objects.ts'
 import type { Immutable } from '../types.ts'
-import { nodeNameSchema, sha256Schema, singleLineSchema, storeNameSchema, storeObjectNameSchema } from '../values.ts'
+import {
+  appIdSchema,
+  nodeNameSchema,
+  sha256Schema,
+  singleLineSchema,
+  storeNameSchema,
+  storeObjectNameSchema,
+} from '../values.ts'
 import { declareAction, detail, type Line } from './declare.ts'
 
 const names = z.array(nodeNameSchema)
@@ -154,6 +161,12 @@ export const backupActionSchemas = [
       describeEncryption(encryption),
       ...(fromMemoryWithin ? [`through ZooKeeper's API, within ${formatDuration(fromMemoryWithin)}`] : []),
     ],
+  }),
+  /** Backs up the apps that a run is about to delete. If that fails, it saves their definitions in the run's folder. */
+  declareAction('save-apps', {
+    ids: z.array(appIdSchema).min(1),
+    store: singleLineSchema.nullable(),
+    encryption,
   }),
   /**
    * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.

@@ -7,6 +7,7 @@ import {
   readCzxid,
   readDataVersion,
   readEphemeralOwner,
+  readMzxid,
 } from '../../../clients/zookeeper/batch/stat.ts'
 import {
   belongsToQuota,
@@ -51,6 +52,10 @@ export interface SubtreeDiff extends PlannedCounters {
   readonly removes: readonly { readonly path: ByteString; readonly version: number; readonly bytesBefore: number }[]
   /** The zxid that created the newest of `removes`. */
   readonly newestRemovedCzxid: bigint
+  /** The zxid of the newest write among those that `sets` and `removes` undo, or -1. */
+  readonly newestReplacedZxid: bigint
+  /** True if one of `acls` replaces an ACL that somebody has set after the znode's creation. That has no zxid. */
+  readonly replacesChangedAcl: boolean
   /** Znodes that differ from the backup, but are left as they are. */
   readonly kept: {
     /** With `merge`: the znodes whose data or ACL differ. */
@@ -88,6 +93,7 @@ interface ExtraZnode {
   readonly version: number
   readonly bytesBefore: number
   readonly czxid: bigint
+  readonly mzxid: bigint
   readonly isEphemeral: boolean
 }
 
@@ -107,6 +113,8 @@ export class SubtreeComparer {
   /** Live znodes that have a TTL in the backup, which these servers can't give them. A mirror leaves them. */
   readonly #existingLeases: ByteString[] = []
   #liveZnodeCount = 0
+  #newestOverwrittenZxid = -1n
+  #replacesChangedAcl = false
 
   constructor(desiredSubtree: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
     this.#subtree = desiredSubtree
@@ -142,7 +150,13 @@ export class SubtreeComparer {
       if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
       if (this.#subtree.withoutTtl?.leftOut.has(path)) this.#existingLeases.push(path)
       else if (!this.#subtree.ephemerals.has(path))
-        this.#extraZnodes.push({ path, ...liveState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
+        this.#extraZnodes.push({
+          path,
+          ...liveState,
+          czxid: readCzxid(stat),
+          mzxid: readMzxid(stat),
+          isEphemeral: ephemeralOwner !== 0n,
+        })
       return
     }
     this.#liveCreatedCountByPath.set(path, readCreatedChildCount(stat))
@@ -162,7 +176,12 @@ export class SubtreeComparer {
       if (!hasMaskedAclPasswordDigest(acl)) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
       else if (!hasAclOrigin(wanted, stat)) this.#maskedAclPaths.push(path)
     }
-    if (!hasSameData && (!keepsLiveZnode || wanted.isEdited)) this.#sets.push({ znode: wanted, ...liveState })
+    if (!hasSameAcl && !hasTemporaryAcl && !keepsLiveZnode && readAclVersion(stat) > 0) this.#replacesChangedAcl = true
+
+    if (!hasSameData && (!keepsLiveZnode || wanted.isEdited)) {
+      this.#sets.push({ znode: wanted, ...liveState })
+      this.#newestOverwrittenZxid = maxZxid(this.#newestOverwrittenZxid, readMzxid(stat))
+    }
 
     const staysDifferent = (!hasSameData && !wanted.isEdited) || (!hasSameAcl && !hasTemporaryAcl)
     if (staysDifferent && keepsLiveZnode && !wanted.isOnlyParent) this.#differingPaths.push(path)
@@ -203,6 +222,7 @@ export class SubtreeComparer {
       counters,
       skippedCounters,
       ...this.#removals(),
+      replacesChangedAcl: this.#replacesChangedAcl,
       blockingEphemerals: this.#blockingEphemerals,
       unreadable: [...this.#maskedAclPaths, ...this.#selectConcerned([...unreadablePathSet])],
       liveTree: { znodeCount: this.#liveZnodeCount, sessionByEphemeralPath: this.#sessionByPath },
@@ -221,13 +241,14 @@ export class SubtreeComparer {
     })
   }
 
-  #removals(): Pick<SubtreeDiff, 'removes' | 'newestRemovedCzxid' | 'kept'> {
+  #removals(): Pick<SubtreeDiff, 'removes' | 'newestRemovedCzxid' | 'newestReplacedZxid' | 'kept'> {
     const differing = this.#differingPaths
     const liveOnlyZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
     if (this.#rule.mode !== 'mirror')
       return {
         removes: [],
         newestRemovedCzxid: 0n,
+        newestReplacedZxid: this.#newestOverwrittenZxid,
         kept: { differing, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 },
       }
     const wasCreatedAfterPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
@@ -243,6 +264,7 @@ export class SubtreeComparer {
     return {
       removes: znodesToRemove.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
       newestRemovedCzxid: znodesToRemove.map(({ czxid }) => czxid).reduce(maxZxid, 0n),
+      newestReplacedZxid: znodesToRemove.map(({ mzxid }) => mzxid).reduce(maxZxid, this.#newestOverwrittenZxid),
       kept: {
         differing,
         extraCount: liveOnlyZnodes.length - znodesToRemove.length,

@@ -3,14 +3,15 @@
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readDataVersion, statBytes } from '../../../clients/zookeeper/batch/stat.ts'
-import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
+import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { lockZnodePaths, parseFencingTokenCounter } from '../../../cluster/lock/zookeeper/format.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
+import { backUpLaterWrites } from '../further-backup.ts'
 import { type LockFenceZnode, WriteAfterLostLockError } from './apply.ts'
 import { supportsContainerZnodes } from './changes.ts'
-import { isSubtreeDiffEmpty, type SubtreeRestoreModeAndCutoff } from './compare.ts'
+import { isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeRestoreModeAndCutoff } from './compare.ts'
 import { createProgressReporter } from './counters.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree, reconcileSubtree } from './reconcile-subtree.ts'
@@ -25,18 +26,22 @@ export const toRestoreModeAndCutoff = ({
   skipCountersAbove,
 })
 
-export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
-  async probe(action, ctx) {
-    const { wanted, login } = await readBackedUpSubtree(ctx, action)
-    const { difference } = await withBatchClient(
-      ctx,
-      client => compareSubtree(client, wanted, toRestoreModeAndCutoff(action)),
-      login,
-    )
-    return isSubtreeDiffEmpty(difference) ? 'in-place' : 'absent'
-  },
+async function findDifference(ctx: ClusterContext, restore: SubtreeRestore): Promise<SubtreeDiff> {
+  const { wanted, login } = await readBackedUpSubtree(ctx, restore)
+  const compare = (client: BatchClient) => compareSubtree(client, wanted, toRestoreModeAndCutoff(restore))
+  return (await withBatchClient(ctx, compare, login)).difference
+}
 
-  async perform(action, ctx, { token, signal, log }) {
+export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
+  probe: async (action, ctx) => (isSubtreeDiffEmpty(await findDifference(ctx, action)) ? 'in-place' : 'absent'),
+
+  async perform(action, ctx, stepContext) {
+    await backUpLaterWrites(ctx, stepContext, async savedZxid => {
+      const { newestReplacedZxid, replacesChangedAcl } = await findDifference(ctx, action)
+      return newestReplacedZxid > savedZxid || replacesChangedAcl
+    })
+
+    const { token, signal, log } = stepContext
     const { wanted, login } = await readBackedUpSubtree(ctx, action)
     const applyOptions = {
       supportsContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),

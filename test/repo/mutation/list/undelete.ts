@@ -1,4 +1,4 @@
-// Guards of `restore --undelete`.
+// Guards of `restore --undelete`, and of what keeps a restore or a deletion from losing more.
 import type { Mutation } from '../mutation.ts'
 
 const source = 'src/operations/restore'
@@ -39,5 +39,38 @@ export const undeleteMutations: readonly Mutation[] = [
     replace: '',
     tests: [`${tests}/undelete.test.ts`],
     testTitle: 'need no acceptance',
+  },
+  {
+    name: 'way-back/further-backup',
+    rule: 'A resume backs up what was written during the pause, before it replaces that.',
+    file: `${source}/subtree/restore-subtree.ts`,
+    find: 'newestReplacedZxid > savedZxid',
+    replace: 'false',
+    tests: ['test/unit/operations/restore/way-back.test.ts'],
+    testTitle: 'that is resumed',
+  },
+  {
+    name: 'way-back/deleted-apps',
+    rule: 'A run that deletes apps keeps their definitions.',
+    file: `${source}/save-apps.ts`,
+    find: 'ids.length === 0 ||',
+    replace: 'true ||',
+    tests: ['test/unit/operations/restore/save-apps.test.ts'],
+  },
+  {
+    name: 'way-back/all-instances',
+    rule: 'A restore that ends all instances of a service needs an acceptance.',
+    file: `${source}/schedulers/restarts.ts`,
+    find: 'if (losesAll(fate))',
+    replace: 'if (false)',
+    tests: ['test/unit/operations/restore/schedulers/restarts.test.ts'],
+  },
+  {
+    name: 'way-back/no-eternal-lease',
+    rule: 'A server without TTLs gets no lease that never ends.',
+    file: `${source}/subtree/ttls.ts`,
+    find: '!neededParents.has(path)',
+    replace: 'false',
+    tests: ['test/unit/operations/restore/subtree/ttls.test.ts'],
   },
 ]

@@ -300,12 +300,17 @@ const change = z.looseObject({
   path: z.string().optional(),
 })
 
-test('--log --path tells who changed and who deleted a znode, and when', async () => {
+test('--log --path tells who changed and who deleted a znode and those below it, and when', async () => {
   const { lines, exit } = await inspected(small, { log: true, json: true, path: '/marathon/state/apps/4/g1_app-b14' })
   const changes = lines.map(line => change.parse(JSON.parse(line)))
   expect(changes.at(0)?.op).toBe('create')
+  expect(changes.findLast(({ op, path }) => op === 'setData' && path?.endsWith('-b14'))).toMatchObject({
+    zxid: '0x20000027e',
+    version: 2,
+    bytes: 100,
+  })
   expect(changes.slice(-2)).toMatchObject([
-    { zxid: '0x20000027e', op: 'setData', version: 2, bytes: 100 },
+    { zxid: '0x20000028a', op: 'delete', path: expect.stringContaining('/g1_app-b14/') },
     { zxid: '0x20000028b', op: 'delete', session: '0x20000589add0002', time: Date.parse('2026-11-20T16:53:10.784Z') },
   ])
   expect(exit).toBe(0)

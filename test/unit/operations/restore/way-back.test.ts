@@ -5,10 +5,12 @@ import { buildStopReplaceDataStartBlock } from '../../../../runbooks/restore-zoo
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { resolveBackupName } from '../../../../src/backup/read/find-backup.ts'
 import { getSuggestedArgs } from '../../../../src/base/text/suggestion.ts'
+import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { getGateTimeouts } from '../../../../src/cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { findNormalSizesInStores, getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
 import { summarizeLockHolder } from '../../../../src/health/status/lock-summary.ts'
+import { describeFurtherBackups } from '../../../../src/operations/restore/further-backup.ts'
 import { planRestore, type RestoreFlags } from '../../../../src/operations/restore/plan-restore.ts'
 import {
   describeWayBack,
@@ -103,6 +105,42 @@ describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 120_000
       run: 'finished',
     })
     expect(await config()).toBe('newer')
+  })
+
+  describe('that is resumed', () => {
+    /** The run pauses at its write, since the lock's token is not its own. */
+    async function pauseAfterBackup() {
+      const site = await world()
+      const pipe = await server.pipe()
+      const set = (path: string, text: string) =>
+        pipe.call(opCodes.setData, 'set', to => to.string(path).buffer(Buffer.from(text)).int(-1))
+      const restore = runOf(await site.plan(), run)
+      await set('/dcosctl/token', '2\n')
+      expect(await restore.start(site.open())).toMatchObject({ run: 'paused' })
+      await set('/dcosctl/token', '1\n')
+      return { ...site, set, restore }
+    }
+
+    test('takes no further backup if nobody has written there', async () => {
+      const { open, restore } = await pauseAfterBackup()
+
+      expect(await restore.resume(open())).toMatchObject({ run: 'finished' })
+
+      expect(await (await getBackupCatalog(open())).beforeRestores()).toHaveLength(1)
+    })
+
+    test('first backs up what was written during the pause, and keeps its way back', async () => {
+      const { root, open, set, restore, plan, config } = await pauseAfterBackup()
+      await set(`${root}/config`, 'written in the pause')
+
+      expect(await restore.resume(open())).toMatchObject({ run: 'finished' })
+
+      expect(await config()).toBe('older')
+      expect(String(describeWayBack(restore.state()))).toContain(before)
+      const further = getSuggestedArgs(describeFurtherBackups(restore.state())[0] ?? '').at(-1)
+      await runOf(await plan({}, further), '2026-11-21T040000Z-0002').start(open())
+      expect(await config()).toBe('written in the pause')
+    })
   })
 
   test('is undone from that backup also by the advice of status, and not from its own source', async () => {

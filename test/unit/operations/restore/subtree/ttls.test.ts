@@ -6,7 +6,7 @@ import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { reportTexts } from '../../../../utils/plan-notes.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
-import { backUp } from '../../../cluster/discovery/back-up-members.ts'
+import { backUp, stepContext } from '../../../cluster/discovery/back-up-members.ts'
 import { getRestoreAction, openScene } from '../undelete/scene.ts'
 
 const withTtls = ['-Dzookeeper.extendedTypesEnabled=true', '-Dznode.container.checkIntervalMs=100']
@@ -40,8 +40,9 @@ describe('a znode with a TTL', unless(ensembleUnavailable), () => {
       await create('/app/parent/data')
     })
     await source.waitUntilLogged()
-    const { ctx: sourceCtx } = source.open()
-    const { backup } = await backUp(sourceCtx)
+    const { ctx: sourceCtx, store } = source.open()
+    await backUp({ ctx: sourceCtx, store }, ['zk1'])
+    const backup = stepContext.run
     const target = await openScene(release)
     const ctx = { ...target.open().ctx, store: sourceCtx.store, signing: sourceCtx.signing }
 
