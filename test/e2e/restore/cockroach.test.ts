@@ -41,10 +41,10 @@ describe('with a real CockroachDB', unless(labUnavailable({ s3: false }) ?? data
     )
 
     const plan = await type('restore latest --only iam --plan')
-    await type('restore latest --only iam --confirm lab')
+    const ending = await type('restore latest --only iam --confirm lab')
 
     expect(plan).toContain('253 users')
-    expect(plan).toContain('Added: 1 user (user200).')
+    expect(ending).toContain('1 deleted user can log in again: - user200')
     expect(plan).toContain('1 user (zoe).')
     expect(plan).toContain('Other tables that change: configs, group.')
     expect(plan).toContain('everybody must log in again')

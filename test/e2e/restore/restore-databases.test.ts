@@ -112,7 +112,7 @@ describe('restores of etcd and IAM', unless(labUnavailable({ s3: false }) ?? dat
     const ending = await dcosctl('restore', backup, '--only', 'iam', '--confirm', 'lab')
 
     const saved = `/var/lib/dcosctl/${operator.runs().at(-1)}/iam-before.sql`
-    expect(plan).toContain('Added: 2 users (ada, bootstrapuser).')
+    expect(plan).toMatch(/2 deleted users can log in again:\s+- ada\s+- bootstrapuser/)
     expect(plan).toContain('Lost: 1 user (bob).')
     expect(await listIamUsers(lab, 'm3')).toEqual(['ada', 'bootstrapuser'])
     expect(ending).toContain(`${saved} on m1`)

@@ -10,6 +10,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import { toLoss } from '../../../plan/losses.ts'
 import { changeNote, lossNote, type Note, stopNote, wayBackNote } from '../../../plan/notes.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -86,9 +87,25 @@ function previewIamRestore(
   return omitFalse<Note>(
     summaryNote,
     `The database now has ${formatCount(liveSummary.rowHashByUid.size, 'user')}.`,
-    ...describeNamedDifferences(compareByName(backupDumpSummary.rowHashByUid, liveSummary.rowHashByUid), 'user'),
+    ...describeUsers(backupDumpSummary, liveSummary),
     otherChangedTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherChangedTables)}.`),
     backupDumpSummary.signingKeyHash !== liveSummary.signingKeyHash &&
       changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
+}
+
+/** Somebody may have deleted a user on purpose, so each one that returns is named. An empty database has lost them all. */
+function describeUsers(backedUp: IamDumpSummary, live: IamDumpSummary): readonly Note[] {
+  const differences = compareByName(backedUp.rowHashByUid, live.rowHashByUid)
+  const { added, lost, changed } = differences
+  if (added.length === 0 || live.rowHashByUid.size === 0) return describeNamedDifferences(differences, 'user')
+
+  const returningNote = {
+    ...lossNote(`${formatCount(added.length, 'deleted user')} can log in again`, [
+      toLoss('the return of deleted users', added),
+    ]),
+    items: added.map(name => formatNames([name])),
+  }
+  const others = lost.length + changed.length > 0 ? describeNamedDifferences({ added: [], lost, changed }, 'user') : []
+  return [returningNote, ...others]
 }

@@ -76,14 +76,17 @@ describe('the plan', () => {
   test('names the users that change, and shows no hash or key', async () => {
     const plan = await (await setUp()).plan()
 
-    expect(noteTexts(plan).slice(1, 7)).toEqual([
+    expect(noteTexts(plan).slice(1, 6)).toEqual([
       'The database now has 3 users.',
-      'Added: 1 user (bob).',
       'Lost: 1 user (dee).',
       'Changed back: 1 user (cy).',
       'Other tables that change: configs.',
       'The backup has another key for signing login tokens, so everybody must log in again.',
     ])
+    // With --confirm, only losses are printed. A saved plan is compared by them.
+    expect(plan.notes).toContainEqual(
+      expect.objectContaining({ topic: 'loss', items: ['bob'], losses: [expect.objectContaining({ items: ['bob'] })] }),
+    )
     expect(JSON.stringify(plan)).not.toContain('secret')
   })
 
