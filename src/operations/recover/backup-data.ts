@@ -4,11 +4,12 @@ import { z } from 'zod'
 import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectsOfKind, pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
 import { readBackupJson } from '../../backup/read/read-backup-json.ts'
-import { refusedError } from '../../base/errors.ts'
+import { DcosctlError, ignoreMissing, OperationError, refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type InstalledDcos, parseInstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { PinnedBackupObject } from '../../plan/actions/backup.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -19,6 +20,7 @@ import type { ApplicationZnodeCollector } from '../restore/applications/znodes.t
 import { readEtcdSource } from '../restore/etcd/stage-etcd-data.ts'
 import { summarizeBackedUpIam } from '../restore/iam/dumps.ts'
 import { findBestLogCopy } from '../restore/replicated-log/plan-replicated-log.ts'
+import { loadTrustedBackup } from '../restore/trusted-backup.ts'
 import { readExactBackupState } from '../restore/zookeeper/plan-zookeeper.ts'
 import {
   describeEtcd,
@@ -48,6 +50,8 @@ export interface BackupData {
   readonly iam: PinnedBackupObject | undefined
   /** The ids of the tasks that ran. Empty if the backup lacks Mesos' state. */
   readonly tasks: ReadonlySet<string>
+  /** Those of the newest backup, if that is another. They name the agents that have joined since. */
+  readonly laterLogs?: LogsDescription | undefined
 }
 
 const stateSchema = z.object({
@@ -89,7 +93,23 @@ export async function readBackupData(
     etcd: etcdSource && { source: etcdSource, data: describeEtcd(await readEtcdSource(ctx, etcdSource)) },
     iam: iamSource,
     tasks: new Set(frameworks.flatMap(({ tasks }) => tasks.map(({ id }) => id))),
+    laterLogs: await ignoreMissing(readLaterLogs(ctx, manifest, identity), isFaultOfBackup),
   }
+}
+
+/** Damage in a later backup may be the reason for an earlier one, and must not stop a recovery. */
+const isFaultOfBackup = (error: unknown): boolean => error instanceof DcosctlError || error instanceof OperationError
+
+async function readLaterLogs(ctx: ClusterContext, manifest: Manifest, identity: string | undefined) {
+  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
+    if (entry.backup <= manifest.backup) break
+    const later = await ignoreMissing(
+      loadTrustedBackup(ctx, entry.backup, []).then(trusted => findBestLogCopy(ctx, trusted.manifest, { identity })),
+      isFaultOfBackup,
+    )
+    if (later) return describeLogs(later.preparedLogs)
+  }
+  return undefined
 }
 
 export interface BackedUpMaster extends Pick<MasterArchive, 'files' | 'skipped'> {

@@ -12,7 +12,7 @@ import type { Note } from '../../plan/notes.ts'
 import { endNewerTasksRisk, type Risk, riskNote } from '../../plan/risks.ts'
 import { describeAgentsOutOfService } from '../restore/replicated-log/preview.ts'
 import { isUnread } from './choose-data.ts'
-import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
+import { getInstanceUuid, type LogsDescription, type ZookeeperTreeSummary } from './describe-data.ts'
 import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
@@ -84,6 +84,10 @@ export interface TaskKnowledge {
   readonly zookeeper: ZookeeperTreeSummary
   /** Whether that data is a survivor's, which may have stopped long before the other masters. */
   readonly isOfSurvivor: boolean
+  /** Whether that data is the newest of a majority of the masters, and so has every write. */
+  readonly isNewest: boolean
+  /** The ids of the agents that have become unreachable since the backup, and whose addresses nobody knows. */
+  readonly lostAgentIds: readonly string[]
   /** The ids of all tasks when the backup was taken. */
   readonly backupTaskIds: ReadonlySet<string>
   /** Those of the backup's registry. A survivor's only goes on with what the operator has ordered last. */
@@ -100,7 +104,7 @@ export interface TaskVerdict {
 /** Marathon ends a task that it does not know. Other schedulers keep their tasks in ZooKeeper too, and may. */
 export function judgeTasks(
   agents: readonly SurveyedAgent[],
-  { zookeeper, isOfSurvivor, backupTaskIds, outOfService }: TaskKnowledge,
+  { zookeeper, isOfSurvivor, isNewest, lostAgentIds, backupTaskIds, outOfService }: TaskKnowledge,
 ): TaskVerdict {
   const agentsByCause = Map.groupBy(agents, ({ address, mesos: agentAnswer }) => {
     if ('tasks' in agentAnswer && agentAnswer.tasks.length === 0) return undefined
@@ -119,7 +123,7 @@ export function judgeTasks(
     isOfMarathon(task) ? zookeeper.tasks.has(task.id) : backupTaskIds.has(task.id) || isKnownToSurvivor(task)
   const keptTasks = tasks.filter(isTaskKnown)
   const unrecordedTasks = tasks.filter(task => !isTaskKnown(task))
-  const unqueriedAgentNames = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
+  const awayAgents = [...agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : [])), ...lostAgentIds]
   const nameService = (task: AgentTask) =>
     (isOfMarathon(task) && parseMarathonTaskId(task.id)?.app) || task.framework.name
   const servicesText = formatFullList([...new Set(unrecordedTasks.map(nameService))].toSorted())
@@ -129,12 +133,14 @@ export function judgeTasks(
       extent: unrecordedTasks.map(({ id }) => id),
       description: `The recovered data does not know ${formatCount(unrecordedTasks.length, 'task')} of ${servicesText}. Marathon ends such tasks, and other schedulers may.`,
     },
-    unqueriedAgentNames.length > 0 &&
-      !isOfSurvivor && {
+    awayAgents.length > 0 &&
+      !isNewest && {
         name: endNewerTasksRisk,
-        extent: unqueriedAgentNames,
+        extent: awayAgents,
         scope: 'on silent agents',
-        description: `${formatShortList(unqueriedAgentNames)} can't be asked. Tasks that have started there since the backup may be ended.`,
+        description: `These agents can't be asked. When they return, tasks that the recovered data does not know are ended`,
+        items: awayAgents,
+        ways: ['to see what runs there, bring them back, and try again'],
       },
   )
   const risks = [...outOfServiceRisks, ...newerTaskRisks]
@@ -146,4 +152,24 @@ export function judgeTasks(
     ],
     risks,
   }
+}
+
+/**
+ * Returns the ids of the agents that have become unreachable since the backup, unless their addresses are known, and so
+ * they are asked. A registry keeps no address of such an agent.
+ */
+export function listLostAgentIds(
+  registries: readonly Pick<LogsDescription, 'agents' | 'registry'>[],
+  agents: readonly SurveyedAgent[],
+  backupStartedAt: string,
+): readonly string[] {
+  const askedIds = new Set([
+    ...registries.flatMap(logs => logs.agents.map(({ id }) => id)),
+    ...agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)),
+  ])
+  const lostIds = registries
+    .flatMap(({ registry }) => registry?.unreachable ?? [])
+    .filter(({ id, since }) => !askedIds.has(id) && Date.parse(since) >= Date.parse(backupStartedAt))
+    .map(({ id }) => id)
+  return [...new Set(lostIds)]
 }

@@ -1,9 +1,19 @@
 // Reads from the plan and state of a recovery what other commands need to know.
+import { z } from 'zod'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { flattenPart, listTopLevelParts, listTopLevelSteps, type NodeName, type PartId } from '../../plan/types.ts'
+import {
+  flattenPart,
+  listActions,
+  listTopLevelParts,
+  listTopLevelSteps,
+  type NodeName,
+  type PartId,
+} from '../../plan/types.ts'
+
+const sourcedActionSchema = z.object({ source: z.object({ backup: z.string() }) })
 
 /** Returns the agents that a recovery has steps for. There is no Mesos to discover them from when it is resumed. */
 export const listAgentsInRecovery = ({
@@ -22,6 +32,12 @@ export function listFailedAgentsOfRecovery({ plan, rollings }: RunState): readon
     .flatMap(({ lanes }) => [...lanes])
     .flatMap(([laneNode, { is }]) => (is === 'stopped' && !rollings.get('stop')?.lanes.has(laneNode) ? [laneNode] : []))
 }
+
+/** Returns the backup that a recovery reads, or a placeholder if all of its data is a survivor's. */
+export const nameBackupOfRecovery = ({ plan }: RunState): string =>
+  listActions(plan)
+    .map(action => sourcedActionSchema.safeParse(action).data?.source.backup)
+    .find(backup => backup !== undefined) ?? 'BACKUP'
 
 const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finished'
 

@@ -43,7 +43,7 @@ import {
 import type { LogsDescription, ZookeeperDescription } from './describe-data.ts'
 import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
-import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
+import { judgeTasks, listLostAgentIds, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters, describeUnknownAgents } from './preview.ts'
@@ -103,7 +103,13 @@ export async function planRecovery(
   const ownMasters = listOwnMasters(facts)
   const foreignIdMasters = masters.filter(master => !ownMasters.includes(master))
   const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
-  const ourAgentHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
+  const laterRegistries = [
+    ...(backup.laterLogs ? [backup.laterLogs] : []),
+    ...ownMasters.flatMap(({ logs }) => (logs && 'data' in logs ? logs.data : [])),
+  ]
+  const ourAgentHosts = [...backupAgents, ...laterRegistries.flatMap(({ agents }) => agents)].flatMap(
+    ({ hostname }) => hostname ?? [],
+  )
   const agents = await surveyAgents(ctx, [...ourAgentHosts, ...listRegisteredHosts(foreignIdMasters)])
   refuseOtherCluster(foreignIdMasters, agents, new Set([...ourAgentHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
@@ -113,9 +119,13 @@ export async function planRecovery(
 
   const recoveredZk = dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
   const recoveredLogs = dataSources.logs.origin === 'survivors' ? dataSources.logs.data : backup.logs.data
+  const isOfSurvivor = dataSources.zookeeper.origin === 'survivors'
+  const survivorCount = ownMasters.filter(({ zookeeper }) => zookeeper && 'data' in zookeeper).length
   const taskVerdict = judgeTasks(agents, {
     zookeeper: recoveredZk,
-    isOfSurvivor: dataSources.zookeeper.origin === 'survivors',
+    isOfSurvivor,
+    isNewest: isOfSurvivor && survivorCount >= getQuorumSize(masters.length),
+    lostAgentIds: listLostAgentIds([backup.logs.data, ...laterRegistries], agents, manifest.started),
     backupTaskIds: backup.tasks,
     outOfService: dataSources.logs.origin === 'backup' ? recoveredLogs.outOfService : [],
   })

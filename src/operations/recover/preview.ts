@@ -98,4 +98,4 @@ export function describeAgents(
 }
 
 export const describeUnknownAgents = (mayEndTasks: boolean): string =>
-  `Agents that neither the recovered registry nor the cluster file names are not asked, and register again by themselves. ${mayEndTasks ? 'Marathon ends their newer tasks.' : 'The run pauses if one brings a task that Marathon would end, but not for one that returns only after Marathon has started.'}`
+  `Agents that are in no registry and not in the cluster file are not asked, and register again by themselves. ${mayEndTasks ? 'Marathon ends their newer tasks.' : 'The run pauses if one brings a task that Marathon would end, but not for one that returns only after Marathon has started.'}`

@@ -8,7 +8,7 @@ import { suggestUnitRestart } from '../../cluster/dcos/units.ts'
 import type { RunStopReason } from '../../engine/events.ts'
 import { findGate } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
-import { listFailedAgentsOfRecovery } from '../../operations/recover/outcome.ts'
+import { listFailedAgentsOfRecovery, nameBackupOfRecovery } from '../../operations/recover/outcome.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import { formatAcceptFlags } from '../../plan/format-accepted.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -50,7 +50,7 @@ export function buildMissingAgentHints(
   if (failedAgents.length > 0) {
     const names = formatShortList(failedAgents)
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
-    const abandonStep = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(runState.plan.accepted)}`
+    const abandonStep = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover ${nameBackupOfRecovery(runState)} ${formatAcceptFlags(runState.plan.accepted)}`
     return stop.why === 'step'
       ? { next: [abandonStep, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
       : { next: [abandonStep, ...releaseHints], explainsPause: releaseHints.length > 0 }

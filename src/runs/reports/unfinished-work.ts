@@ -6,7 +6,7 @@ import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import type { RunState } from '../../engine/state.ts'
 import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
-import { describeHeldServices } from '../../operations/recover/outcome.ts'
+import { describeHeldServices, nameBackupOfRecovery } from '../../operations/recover/outcome.ts'
 import { listDeactivatedForVolumes } from '../../operations/restore/outcome.ts'
 import { type Action, actionSchema } from '../../plan/actions.ts'
 import { omitFalse } from '../../plan/builders.ts'
@@ -63,7 +63,12 @@ function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork
   const acceptFlags = formatAcceptFlags(runState.plan.accepted.filter(({ what }) => repeatedRisks.includes(what)))
   return heldServicesText === undefined
     ? []
-    : [{ state: heldServicesText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${acceptFlags}` }]
+    : [
+        {
+          state: heldServicesText,
+          suggestion: suggest`start a new recovery:  dcosctl recover ${nameBackupOfRecovery(runState)} ${acceptFlags}`,
+        },
+      ]
 }
 
 /** A new server starts without a vote, and enters the cluster file once it has the data. */

@@ -9,7 +9,7 @@ import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
 import { firstList } from '../../utils/plan-notes.ts'
 import { putApp } from '../helpers/lab-apps.ts'
-import { leadersOf, mastersOf } from '../helpers/lab-cluster.ts'
+import { leadersOf, mastersOf, taskProcessesOn } from '../helpers/lab-cluster.ts'
 import { untilWell } from '../helpers/operator.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 import { drive, untilTold } from '../helpers/run-story.ts'
@@ -95,5 +95,33 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     expect(await site.readTasks()).toEqual(tasks)
     expect(await site.readDatabases()).toEqual(databases)
     await site.expectWorkingCluster('/beside')
+  })
+
+  test('the survivor had stopped first, and an agent with a newer task returns late', async () => {
+    const { lab } = site
+    await type('backup')
+    await lab.fault('power-cut', 'm3')
+    const hasLeaders = async () => {
+      const { mesos = 'm3', marathon = 'm3' } = await leadersOf(lab)
+      return mesos !== 'm3' && marathon !== 'm3'
+    }
+    await until('the others have elected leaders', 120, () => hasLeaders().catch(() => false))
+    await putApp(lab, '/late', {
+      ...app,
+      cmd: 'sleep infinity',
+      constraints: [['hostname', 'LIKE', lab.node('a1').address]],
+    })
+    const running = await taskProcessesOn(lab, 'a1')
+    await lab.fault('cut', 'a1')
+    const fingerprints = await site.lose('m1', 'm2')
+    await lab.fault('power-cut', 'm3', 'off')
+    const recover = `recover latest ${fingerprints} --accept empty-machine --accept lose-newer-users --reason fire`
+
+    expect(await type(`${recover} --confirm lab`, 10)).toMatch(/can't be asked.*- a1 .*--accept end-newer-tasks/)
+    await type(`${recover} --accept end-newer-tasks --confirm lab`)
+    await lab.fault('cut', 'a1', 'off')
+
+    // That is the loss which the plan has named.
+    await expect.poll(() => taskProcessesOn(lab, 'a1'), { timeout: 180_000, interval: 2000 }).not.toEqual(running)
   })
 })

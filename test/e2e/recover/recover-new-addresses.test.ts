@@ -159,10 +159,10 @@ describe('with simulated Mesos and a static list', needs, () => {
     await lab.fault('power-cut', 'a2')
 
     const { exit, stdout, stderr } = await typed.ended
-    const [, offered = ''] = /if a2 is gone.*?dcosctl (recover BACKUP.*?) --reason/s.exec(stderr) ?? []
-    expect([exit, offered], stdout + stderr).toEqual([21, expect.stringContaining('new-master-list')])
+    const [, offered = ''] = /if a2 is gone.*?dcosctl (recover \d.*?) --reason/s.exec(stderr) ?? []
+    expect([exit, offered], stdout + stderr).toEqual([21, expect.stringMatching(`${backup}[^]*new-master-list`)])
     await type('run abandon --reason gone')
-    const again = `${offered.replaceAll(/\s+/g, ' ').replace('BACKUP', backup)} --reason gone --confirm lab`
+    const again = `${offered.replaceAll(/\s+/g, ' ')} --reason gone --confirm lab`
     expect(await type(again, 10)).toMatch(/a2 can't be reached.*--accept task-loss/)
     await type(`${again} --accept task-loss`)
 

@@ -140,6 +140,14 @@ export const recoverMutations: readonly Mutation[] = [
     'plan',
   ),
   mutation(
+    'agent-is-away',
+    'An agent that is away needs an acceptance, also beside a single survivor.',
+    'judge-agents.ts',
+    '!isNewest &&',
+    '!isOfSurvivor &&',
+    'plan',
+  ),
+  mutation(
     'other-agents',
     "Masters with another cluster's agents are refused.",
     'judge-agents.ts',

@@ -435,6 +435,29 @@ test.each([
   expect((await plan(allEmpty, ['empty-machine'], { backup, agents: [agent({}, [])] })).accepted).toHaveLength(1)
 })
 
+test('an agent that is away needs an acceptance, unless a majority shows that the data is the newest', async () => {
+  const agents = [{ ...agent(), mesos: { why: 'no route' } }]
+  const besideOne = [empty('m1'), empty('m2'), survivor('m3')]
+  const besideTwo = [empty('m1'), survivor('m2'), survivor('m3')]
+
+  expect(await refusal(plan(besideOne, ['empty-machine'], { agents }))).toMatch(/- a1.*--accept end-newer-tasks/s)
+  expect(await refusal(plan(besideTwo, ['empty-machine'], { agents }))).toBe('no refusal')
+})
+
+test('a later backup names the agents that have joined since, also those without an address', async () => {
+  const unreachable = [
+    { id: 'lost-since', since: '2026-11-20T03:00:00.000Z' },
+    { id: 'lost-before', since: '2026-11-19T03:00:00.000Z' },
+    { id: '68f22737-S0', since: '2026-11-20T03:00:00.000Z' },
+  ]
+  const laterLogs = { ...logs(200n, [{ id: 'new-S1', hostname: '127.0.0.99' }]), registry: { unreachable } }
+
+  const refused = await refusal(plan(allEmpty, ['empty-machine'], { backup: { laterLogs } }))
+
+  expect(refused.match(/- \S+/g)).toEqual(['- lost-since'])
+  expect(vi.mocked(surveyAgents).mock.lastCall?.[1]).toContain('127.0.0.99')
+})
+
 test('Marathon waits for agents that the plan does not know, unless ending their tasks is accepted', async () => {
   const findGate = async (...accept: string[]) =>
     (await plan(allEmpty, ['empty-machine', ...accept])).stages
@@ -532,7 +555,9 @@ test.each(['master-list', 'cluster-id'])(
     const { state, applyEvent } = startRun(made)
     const rolling = made.stages.find(stage => stage.id === id)?.parts[0]?.id ?? ''
     const stop = { part: `${id}/a1/${id}`, why: 'step', reason: 'no route' } as const
-    const wayOn = expect.stringMatching(/^if a1 is gone.*: {2}dcosctl recover BACKUP .*--accept new-master-list/)
+    const wayOn = expect.stringMatching(
+      /^if a1 is gone.*: {2}dcosctl recover 2026-11-20T020000Z-7f3a .*--accept new-master-list/,
+    )
 
     applyEvent({ event: 'lane-stopped', rolling, node: 'a1', stop })
 
