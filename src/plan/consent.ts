@@ -5,12 +5,23 @@
 import { type DcosctlError, refusedError } from '../base/errors.ts'
 import { getRiskKind } from '../base/risk-names.ts'
 import { sortNaturally } from '../base/text/format.ts'
-import { fromSuggestionValue, type Suggestion, shell, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
+import {
+  type CommandValue,
+  changeSuggestedCommand,
+  fromSuggestionValue,
+  getSuggestedArgs,
+  type ShellCommand,
+  type Suggestion,
+  shell,
+  splitCommand,
+  suggest,
+  uniqueSuggestions,
+} from '../base/text/suggestion.ts'
 import { isOnlyShown, type PlanFlags } from './expected-plan.ts'
 import { formatListNote, type NotedRisk, type PlanNote } from './notes.ts'
 import { appOutageRisk, withExtent } from './risks.ts'
 import type { Acceptance, Plan } from './types.ts'
-import { loseVolumesRisk } from './volumes.ts'
+import { keepVolumesFlag, loseVolumesRisk } from './volumes.ts'
 
 export interface ConsentFlags extends PlanFlags {
   readonly accept?: readonly string[] | undefined
@@ -60,17 +71,34 @@ export const listMissingAcceptances = (plan: Pick<Plan, 'notes'>): readonly stri
 ]
 
 /** Returns the ways around the open risks, and last the flags that accept them all. */
-export function listWaysOn(plan: Pick<Plan, 'notes'>, hasReason = false): readonly Suggestion[] {
+export function listWaysOn(plan: WithRisks, hasReason = false): readonly Suggestion[] {
   const names = listMissingAcceptances(plan)
   if (names.length === 0) return []
+
   const ways = listOpenRisks(plan).flatMap(({ risk }) => risk.ways?.map(fromSuggestionValue) ?? [])
-  const flags = [...names.map(name => shell`--accept ${name}`), hasReason ? [] : shell`--reason '…'`]
+  const flags = formatAcceptances(names, hasReason)
   return [
-    ...uniqueSuggestions(ways),
+    ...uniqueSuggestions(ways.map(way => completeKeepVolumes(way, plan, hasReason))),
     names.includes(loseVolumesRisk)
       ? suggest`to go on, and lose the data, add:  ${flags}`
       : suggest`if you accept that, add:  ${flags}`,
   ]
+}
+
+const formatAcceptances = (names: readonly CommandValue[], hasReason: boolean): ShellCommand =>
+  shell`${names.map(name => shell`--accept ${name}`)} ${hasReason || names.length === 0 ? [] : shell`--reason '…'`}`
+
+/** The way that keeps volumes names the risks that it brings. It also needs those that the plan has anyway. */
+function completeKeepVolumes(way: Suggestion, plan: WithRisks, hasReason: boolean): Suggestion {
+  const [flag, ...rest] = getSuggestedArgs(way)
+  if (flag !== keepVolumesFlag) return way
+
+  const accepted = plan.accepted.flatMap(({ what }) => shell`${what}`.args)
+  const open = listMissingAcceptances(plan).flatMap(name => shell`${name}`.args)
+  const values = new Set([...open, ...rest.filter(arg => arg !== '--accept')])
+  const needed = [...values].filter(value => value !== loseVolumesRisk && !accepted.includes(value))
+  const { args } = formatAcceptances(needed.map(splitCommand), hasReason)
+  return changeSuggestedCommand(way, () => [flag, ...args])
 }
 
 const covers = ({ what }: Acceptance, { name, alsoCoveredBy = [] }: NotedRisk): boolean =>

@@ -5,6 +5,7 @@ import { type Immutable, type NodeName, restoreModeSchema } from './types.ts'
 import { singleLineSchema, znodePathSchema } from './values.ts'
 
 export const loseVolumesRisk = 'lose-volumes'
+export const keepVolumesFlag = '--keep-volumes'
 
 const texts = z.array(singleLineSchema).exactOptional()
 const flag = z.literal(true).exactOptional()

@@ -2,7 +2,7 @@
 // volume that it does not know, when Mesos next offers it (mesosphere/marathon OfferMatcherReconciler;
 // mesosphere/dcos-commons DefaultScheduler.getUnexpectedResources).
 
-import { suggest } from '../../base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { RestoredZnodes, SchedulerZnode } from '../../plan/volumes.ts'
@@ -234,3 +234,14 @@ export const formatVolume = ({ service, node, folder }: Pick<UnknownVolume, 'ser
   `${service} on ${node}: ${folder}`
 
 export const copyVolumesFirst = suggest`to save the data first, stop the service, and copy each folder on its agent:  dcosctl node exec AGENT --sudo -- cp -a FOLDER /SAFE/PLACE`
+
+/** The same for volumes that are known: one command for each agent. */
+export function suggestCopyingVolumes(
+  volumes: readonly Pick<UnknownVolume, 'node' | 'folder'>[],
+): readonly Suggestion[] {
+  if (volumes.length === 0) return [copyVolumesFirst]
+  return [...Map.groupBy(volumes, ({ node }) => node)].map(
+    ([node, onNode]) =>
+      suggest`to save the data on ${node} first, stop the service, and copy it:  dcosctl node exec ${node} --sudo -- cp -a ${onNode.map(({ folder }) => folder)} /SAFE/PLACE`,
+  )
+}

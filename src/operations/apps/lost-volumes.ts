@@ -8,7 +8,7 @@ import { hasPersistentVolumes } from '../../clients/marathon/rules/volumes.ts'
 import { fetchReservations, getPersistentVolumeId, getReservationLabel } from '../../clients/mesos/reservations.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getAppOfVolume } from '../../cluster/dcos/scheduler-znodes.ts'
-import { copyVolumesFirst, formatVolume, type UnknownVolume } from '../../cluster/dcos/volumes.ts'
+import { formatVolume, suggestCopyingVolumes, type UnknownVolume } from '../../cluster/dcos/volumes.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchVolumes, readLiveSchedulerZnodes, withWholeFolders } from '../../cluster/discovery/volumes.ts'
@@ -32,7 +32,8 @@ async function describeLoss(heading: string, owners: string, listing: Promise<Li
   const items = volumes.map(formatVolume).toSorted()
   if (gap !== undefined) items.push(toSingleLine(`Those of ${owners} could not all be listed: ${gap}`))
   const extent = gap === undefined ? volumes.map(({ id }) => id) : 'unknown'
-  return items.length > 0 ? { name: loseVolumesRisk, description: heading, items, extent } : undefined
+  const ways = suggestCopyingVolumes(volumes)
+  return items.length > 0 ? { name: loseVolumesRisk, description: heading, ways, items, extent } : undefined
 }
 
 /** @param deletedIds by default those that the plan's steps remove */
@@ -51,10 +52,7 @@ export async function withVolumesOfDeletedApps(
   const heading = 'Deleting an app destroys its persistent volumes, with their data'
   const risk = await describeLoss(heading, formatShortList(ids), listVolumesOfApps(ctx, ids))
   if (!risk) return plan
-  return addNotes(plan, [
-    alsoInReport(riskNote({ ...risk, ways: [copyVolumesFirst] })),
-    wayBackNote('None for the volumes: no backup has their data.'),
-  ])
+  return addNotes(plan, [alsoInReport(riskNote(risk)), wayBackNote('None for the volumes: no backup has their data.')])
 }
 
 async function listVolumesOfApps(ctx: ClusterContext, ids: readonly string[]): Promise<Listing> {

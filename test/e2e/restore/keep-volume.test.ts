@@ -35,13 +35,12 @@ describe('after a restore from before a volume', unless(missing), () => {
   /** Returns the commands that `status` then prints. No step can be left out on the way there. */
   async function restoreKeepingVolumes(expectFiles: () => void) {
     const restore = 'restore latest --only zookeeper'
-    expect(await confirmed(restore, 10)).toContain('add: --keep-volumes')
-    const refusal = await confirmed(`${restore} --keep-volumes`, 10)
-    const acceptances = [...new Set(refusal.match(/--accept [\w:/-]+/g))].join(' ')
-    expect(acceptances).not.toContain('lose-volumes')
+    const refusal = await confirmed(restore, 10)
+    const [flags = ''] = /--keep-volumes( --accept \S+)*/.exec(refusal) ?? expect.unreachable(refusal)
+    expect(flags).not.toContain('lose-volumes')
     expectFiles()
 
-    const ending = await confirmed(`${restore} --keep-volumes ${acceptances} --reason test`, 3)
+    const ending = await confirmed(`${restore} ${flags} --reason test`, 3)
 
     expect(ending).toMatch(/are not back.*dcosctl status/)
     expectFiles()

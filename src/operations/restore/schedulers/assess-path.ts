@@ -21,6 +21,7 @@ import { readBackedUpRootGroup } from '../../apps/deploy/load-definition.ts'
 import { getSdkRoot } from '../../apps/sdk-root.ts'
 import type { RestoreOptions } from '../options.ts'
 import type { SubtreeDiff } from '../subtree/compare.ts'
+import { addRisksOfKeeping } from '../volumes/complete-advice.ts'
 import { decideVolumes, type VolumeDecision } from '../volumes/decide.ts'
 import { assessVolumes } from '../volumes/survey.ts'
 import { findRestarts } from './find-restarts.ts'
@@ -81,7 +82,7 @@ export async function assessSchedulers(
   ]
   return {
     ...plain,
-    volumes,
+    volumes: addRisksOfKeeping(volumes, restarts.risksOfKeeping),
     // A scheduler that somebody has stopped stays so, and ends no task in this run.
     awaited: stop?.app || stop?.units.some(({ scheduler }) => scheduler === 'marathon') ? restarts.awaited : undefined,
     notes: [...plain.notes, ...settingsNotes, ...restarts.notes],

@@ -9,6 +9,7 @@ import { fetchServices } from '../../../cluster/discovery/services.ts'
 import type { KeyNote } from '../../../plan/notes.ts'
 import type { VolumeGuard } from '../../../plan/volumes.ts'
 import { hasSdkPlans } from '../../apps/deploy/side-by-side.ts'
+import { decideVolumes } from '../volumes/decide.ts'
 import type { AssessedVolumes } from '../volumes/survey.ts'
 import { assessRedeployments, assessRestarts, type Restarts } from './restarts.ts'
 
@@ -41,10 +42,24 @@ export async function findRedeployments(ctx: ClusterContext, apps: readonly AppO
 export async function findRestarts(
   ctx: ClusterContext,
   atRisk: AssessedVolumes,
+  changes: Changes,
+): Promise<Restarts & { readonly risksOfKeeping: readonly string[] }> {
+  const services = atRisk.keepObstacle === 'no-leader' ? 'Mesos has no leader' : await readServices(ctx)
+  const restarts = assessWithChanges(atRisk, services, changes)
+
+  const { deactivate, keptOn } = decideVolumes(atRisk, true)
+  const activate = changes.activate?.filter(({ id }) => !keptOn.includes(id)) ?? []
+  const ifKept =
+    keptOn.length > 0 ? assessWithChanges(atRisk, services, { ...changes, deactivate, activate }).notes : []
+  return { ...restarts, risksOfKeeping: ifKept.flatMap(({ risk }) => risk?.name ?? []) }
+}
+
+function assessWithChanges(
+  atRisk: AssessedVolumes,
+  services: Awaited<ReturnType<typeof readServices>>,
   { deactivate, activate = [], stoppedApp }: Changes,
-): Promise<Restarts> {
+): Restarts {
   const lacksLeader = atRisk.keepObstacle === 'no-leader'
-  const services = lacksLeader ? 'Mesos has no leader' : await readServices(ctx)
   const deactivatedIds = new Set([
     ...atRisk.volumes.flatMap(({ agentId, isDeactivated }) => (isDeactivated ? agentId : [])),
     ...deactivate.map(({ id }) => id),

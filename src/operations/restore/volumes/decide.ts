@@ -3,10 +3,10 @@
 import { formatCount, formatFullList, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import {
-  copyVolumesFirst,
   formatVolume,
   replacesAll,
   type SilentAgent,
+  suggestCopyingVolumes,
   type UnknownVolume,
 } from '../../../cluster/dcos/volumes.ts'
 import { omitFalse } from '../../../plan/builders.ts'
@@ -21,7 +21,7 @@ import {
   uncomparedLossNote,
   wayBackNote,
 } from '../../../plan/notes.ts'
-import { riskNote } from '../../../plan/risks.ts'
+import { endNewerTasksRisk, riskNote } from '../../../plan/risks.ts'
 import { loseVolumesRisk, toPlannedZnodes, type VolumeGuard } from '../../../plan/volumes.ts'
 import type { AssessedVolumes } from './survey.ts'
 
@@ -63,13 +63,13 @@ function noteLoss({ cause, volumes, unknown, ways }: VolumeLoss): Pick<VolumeDec
   }
 }
 
-const waysToKeep = {
+const waysAround = {
   'no-leader': [
     'Mesos has no leader to deactivate their agents, so --keep-volumes needs a recovery',
-    suggest`to keep them, put back all data of the masters:  dcosctl recover BACKUP --keep-volumes --accept lose-newer-data --reason '…' --plan`,
-    copyVolumesFirst,
+    // The tasks that have the newer volumes are newer too.
+    suggest`to keep them, put back all data of the masters:  dcosctl recover BACKUP --keep-volumes --accept lose-newer-data --accept ${endNewerTasksRisk} --reason '…' --plan`,
   ],
-  'old-mesos': ['before DC/OS 2.0 no agent can be deactivated, so --keep-volumes is not possible', copyVolumesFirst],
+  'old-mesos': ['before DC/OS 2.0 no agent can be deactivated, so --keep-volumes is not possible'],
 } as const
 
 const describeUnknown = ({ length }: readonly UnknownVolume[]): string =>
@@ -83,7 +83,7 @@ function describeLoss(
   const silentText = formatShortList(unasked.map(({ node }) => node))
   const known = [...lost, ...unasked.filter(({ id }) => id !== undefined)]
   const keepWays = keepObstacle
-    ? waysToKeep[keepObstacle]
+    ? [...waysAround[keepObstacle], ...suggestCopyingVolumes(lost)]
     : [suggest`to keep the data by deactivating ${listNodes(known)}, add:  --keep-volumes`]
   return {
     cause: `${describeUnknown(lost)}. Schedulers destroy such volumes, at once or days later`,

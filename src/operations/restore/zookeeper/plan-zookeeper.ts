@@ -34,6 +34,7 @@ import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOpti
 import { findRestarts } from '../schedulers/find-restarts.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
+import { addRisksOfKeeping } from '../volumes/complete-advice.ts'
 import { addVolumeNotes, decideVolumes } from '../volumes/decide.ts'
 import { type AssessedVolumes, assessVolumes } from '../volumes/survey.ts'
 import { type CurrentMemberZnodeTrees, readCurrentMemberZnodeTrees } from './current-tree.ts'
@@ -180,7 +181,7 @@ export async function planRestoreOfTree(
   )
   return addVolumeNotes(
     addNotes(addApplicationNotes(addNotesFirst(plan, restarts?.notes ?? []), appAssessment), agentNotes),
-    volumes,
+    volumes && addRisksOfKeeping(volumes, restarts?.risksOfKeeping ?? []),
   )
 }
 

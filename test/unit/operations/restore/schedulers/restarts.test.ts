@@ -73,12 +73,19 @@ function cluster(restarted: readonly (number | string)[]) {
   const app = (id: string, instances: number) => ({ id, instances, tasksRunning: instances, tasksUnhealthy: 0 })
   fake.marathon.apps = [app('/shop/web', 2), app('/toplevel', 1)]
   const open = () => ({ ...fake.ctx, cache: new Map() })
-  async function assess(deactivated: readonly string[] = []) {
+  async function assess(deactivated: readonly string[] = [], withNewerVolume?: string) {
     const ctx = open()
     const atRisk = await assessVolumes(ctx, { znodes: readZnodes(saved), path: '/', how: 'mirror' }, readZnodes(live))
-    const restarts = await findRestarts(ctx, atRisk, {
-      deactivate: deactivated.map(node => ({ node, id: fake.agent(node).id })),
-    })
+    const destroyed = atRisk.volumes
+      .filter(({ node }) => node === withNewerVolume)
+      .map(volume => ({ ...volume, service: '/newer', root: '/marathon', isReleased: false }))
+    const restarts = await findRestarts(
+      ctx,
+      { ...atRisk, destroyed },
+      {
+        deactivate: deactivated.map(node => ({ node, id: fake.agent(node).id })),
+      },
+    )
     const text = restarts.notes.flatMap(formatListNote).join('\n')
     return { ...restarts, text, needs: listMissingAcceptances(restarts) }
   }
@@ -138,6 +145,13 @@ describe('the plan', () => {
     expect(all.text).toContain('/shop/web stays at 0 of 2 instances: no agent is active')
     site.fake.agent('a2').reserved = []
     expect((await site.assess()).needs).toEqual(['app-outage:data/kafka'])
+  })
+
+  test('knows which acceptances --keep-volumes would bring', async () => {
+    expect(await cluster([1]).assess([], 'a2')).toMatchObject({
+      needs: [],
+      risksOfKeeping: ['app-outage:data/kafka'],
+    })
   })
 
   test('takes a bare app-outage for an app with one instance', async () => {

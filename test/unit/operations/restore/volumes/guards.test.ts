@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { resumablePlanFields } from '../../../../../runbooks/common.ts'
+import { getSuggestedArgs } from '../../../../../src/base/text/suggestion.ts'
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
 import { createJournal } from '../../../../../src/engine/journal-file.ts'
 import { getRunsFolder } from '../../../../../src/engine/runs.ts'
@@ -13,10 +14,16 @@ import { volumesKnownHealthCheck } from '../../../../../src/health/checks/volume
 import { findVolumeProblems } from '../../../../../src/health/volumes.ts'
 import { deactivateAgentHandler } from '../../../../../src/operations/nodes/drain-agent.ts'
 import { planNodeActivate } from '../../../../../src/operations/nodes/plan-drain.ts'
+import {
+  addRisksOfKeeping,
+  completeRecoveryAdvice,
+} from '../../../../../src/operations/restore/volumes/complete-advice.ts'
 import { addVolumeNotes, decideVolumes } from '../../../../../src/operations/restore/volumes/decide.ts'
 import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
 import { stage, step } from '../../../../../src/plan/builders.ts'
-import { applyConsent, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
+import { applyConsent, listMissingAcceptances, listWaysOn } from '../../../../../src/plan/consent.ts'
+import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
+import { riskNote } from '../../../../../src/plan/risks.ts'
 import { getNameOfBackupBeforeRestore } from '../../../../../src/store/manifest.ts'
 import { accepting } from '../../../../utils/consent.ts'
 import { type FakeContext, fakeContext } from '../../../../utils/fake-world.ts'
@@ -165,7 +172,26 @@ describe('a restore that lacks a volume', () => {
     const { fake } = cluster()
     fake.node('m1').mesosVersion = '1.8.2'
 
-    expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(/\/data\/paused.*before DC\/OS 2\.0.*cp -a/s)
+    expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(
+      /\/data\/paused.*before DC\/OS 2\.0.*exec a\d --sudo -- cp -a '\/\S+data_paused#/s,
+    )
+  })
+
+  test('offers --keep-volumes with every acceptance that it needs, and none that is given', async () => {
+    const { ctx } = cluster().fake
+    const atRisk = await assessVolumes(ctx, { znodes: readZnodes(older), path: '/', how: 'mirror' }, [])
+    const { notes } = addRisksOfKeeping(decideVolumes(atRisk), [
+      'app-outage:/a',
+      'app-outage:/given',
+      'end-newer-tasks',
+    ])
+    const plan = { notes: [...notes, riskNote({ name: 'end-newer-tasks', description: '', extent: 1 })], accepted: [] }
+
+    const shown = applyConsent(plan, { plan: true, accept: ['app-outage:/given'] }, 'ann')
+
+    expect(getSuggestedArgs(listWaysOn(shown)[0]).join(' ')).toBe(
+      "--keep-volumes --accept end-newer-tasks --accept app-outage:/a --reason '…'",
+    )
   })
 
   test("can't keep the volumes of an agent that is away before DC/OS 2.0 either", async () => {
@@ -187,6 +213,9 @@ describe('a restore that lacks a volume', () => {
     expect(await refusalOf(decide(fake, { keeps: true }))).toMatch(
       /\/data\/paused.*dcosctl recover BACKUP --keep-volumes/s,
     )
+    const shown = (await decide(fake, { isOnlyShown: true })) as unknown as DcosPlan
+    const advised = completeRecoveryAdvice(shown, { backup: 'the-backup', identity: '/age.key' })
+    expect(listWaysOn(advised).join()).toContain('dcosctl recover the-backup --age-identity /age.key --keep-volumes')
   })
 })
 
