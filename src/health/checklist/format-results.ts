@@ -4,6 +4,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { compareWorstFirst, isSeverityAtLeast, type Severity } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import {
+  getSuggestedArgs,
   prefixSuggestion,
   type Suggestion,
   shell,
@@ -85,6 +86,10 @@ export function formatAdviceForNonFatalFindings(
   return suggestions.length > 0 ? [heading, ...formatBulletPoints(suggestions), ''] : []
 }
 
+/** The cause of a full disk names the nodes in this command, and a check does not. So their texts differ. */
+const suggestsPruning = (suggestion: Suggestion): boolean =>
+  ['disk', '--prune'].every(word => getSuggestedArgs(suggestion).includes(word))
+
 /** Returns the command's error if a check failed at severity `failOn` or above, or a disk is full. */
 export function failedChecksError(
   clusterName: string,
@@ -99,9 +104,11 @@ export function failedChecksError(
   if (failedChecks.length + fullDiskNodes.length === 0) return undefined
   const noLoginNodes = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
+  const fixesOfCauses = listSuggestedCommandsForCauses(causes)
+  const fixesOfChecks = failedChecks.flatMap(failedCheck => (failedCheck.cause ? [] : failedCheck.next))
   const fixes = uniqueSuggestions([
-    ...listSuggestedCommandsForCauses(causes),
-    ...failedChecks.flatMap(failedCheck => (failedCheck.cause ? [] : failedCheck.next)),
+    ...fixesOfCauses,
+    ...fixesOfChecks.filter(fix => !(suggestsPruning(fix) && fixesOfCauses.some(suggestsPruning))),
   ])
   // Drop suggestions to run the checks that the user has just run.
   const commandsRun = [shell`dcosctl check`, ...checkResults.map(({ id }) => shell`dcosctl check ${id}`)]

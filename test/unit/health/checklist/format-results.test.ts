@@ -1,6 +1,7 @@
 // How the answers of the health checks are asked for and shown.
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, test } from 'vitest'
+import { suggest } from '../../../../src/base/text/suggestion.ts'
 import {
   explainHealthCheck,
   failedChecksError,
@@ -165,4 +166,21 @@ describe('showing', () => {
 
     expect(failedChecksError('orchard', [silent], 'error')?.next).toEqual(['see the whole cluster:  dcosctl status'])
   })
+})
+
+test('a full disk gets one command that prunes it', () => {
+  const pruneAll = suggest`delete old snapshots and logs:  dcosctl disk --prune`
+  const pruneOne = suggest`delete them:  dcosctl disk zk1 --prune`
+  const check: HealthCheckResult = {
+    ...{ id: 'disk-space', title: '', category: 'nodes', severity: 'error', healthy: false },
+    ...{ saw: '', wanted: '', next: [pruneAll], source: '', seconds: 0 },
+  }
+  const cause = { id: 'zookeeper-disk-full', nodes: ['zk1'], says: '', next: [pruneOne], explains: [] }
+  const listPruneCommands = (causes: readonly (typeof cause)[]) =>
+    failedChecksError('orchard', [check], 'error', [], undefined, causes)
+      ?.next.map(String)
+      .filter(text => text.includes('--prune'))
+
+  expect(listPruneCommands([cause])).toEqual([String(pruneOne)])
+  expect(listPruneCommands([])).toEqual([String(pruneAll)])
 })
