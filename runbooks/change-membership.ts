@@ -110,6 +110,7 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
         ]
       : []),
     emptyGate('empty', node, options),
+    keepsReleaseGate(donorNode, options),
     step('copy', `Copy the installation of ${donorNode}`, { do: 'copy-installation', node, donor: donorNode, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
@@ -244,17 +245,19 @@ function findStillDeadGate(node: NodeName, { deadChecks, timeouts }: MembershipO
   return check && gate('dead', `The old server ${node} is still dead`, check, { ...timeouts.cluster, steady: 0 })
 }
 
-const sameAsModelGate = (
+function sameAsModelGate(
   node: NodeName,
   serves: boolean,
-  { donorNode: model, timeouts }: MembershipOptions,
-): Gate<Check> =>
-  gate(
+  { donorNode: model, nextReleases, timeouts }: MembershipOptions,
+): Gate<Check> {
+  const acceptedRelease = nextReleases?.acceptedByNode.get(model)
+  return gate(
     'same',
     `${node} runs as ${model} does`,
-    { ask: 'same-as-model', node, model, serves },
+    { ask: 'same-as-model', node, model, serves, ...(acceptedRelease !== undefined && { acceptedRelease }) },
     { ...timeouts.cluster, within: 0, steady: 0 },
   )
+}
 
 const samePortsGate = ({ memberPorts, timeouts }: MembershipOptions): Gate<Check> =>
   gate(

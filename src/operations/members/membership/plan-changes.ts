@@ -104,8 +104,9 @@ export async function planChanges(
   )
   const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const outgoingVoters = moves.filter(({ kind }) => kind === 'restart').flatMap(listOutgoingVoters)
+  const copiedNode = newMachines.length > 0 ? donor : undefined
   const rolloutOptions = {
-    ...(await assessNextReleases(ctx, [...new Set([...restartedNodes, ...outgoingVoters])])),
+    ...(await assessNextReleases(ctx, [...restartedNodes, ...outgoingVoters], copiedNode)),
     cluster: ctx.file.cluster,
     hooks: ctx.file.hooks,
     timeouts: getGateTimeouts(ctx.file),

@@ -4,9 +4,11 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { fetchMemberRole } from '../order.ts'
 import { listJvmOptions, readServerTraits, withoutVersions } from '../server-traits.ts'
 
 /** Returns its traits by a key in which its own names, address and client port don't show. */
@@ -29,10 +31,26 @@ async function describeServer(
   return new Map(texts.map(text => [withoutVersions(text).replace(ownName, 'HOST'), text]))
 }
 
-export const sameAsModelCheck: GateCheck<'same-as-model'> = async ({ node, model, serves }, ctx) => {
+/** A package, or an installation that the machine had already, can be older than the model's. */
+async function describeOlderRelease(
+  ctx: ClusterContext,
+  node: NodeName,
+  model: NodeName,
+  acceptedRelease: string | undefined,
+): Promise<readonly string[]> {
+  const [{ version }, { version: modelVersion }] = await Promise.all([
+    fetchMemberRole(ctx, node),
+    fetchMemberRole(ctx, model),
+  ])
+  if (version === undefined || modelVersion === undefined || version === acceptedRelease) return []
+  return isOlder(version, modelVersion) ? [`it runs ZooKeeper ${version}, which is older than ${modelVersion}`] : []
+}
+
+export const sameAsModelCheck: GateCheck<'same-as-model'> = async ({ node, model, serves, acceptedRelease }, ctx) => {
   const wanted = `the options, ports and logins of ${model}`
   const [own, models] = await Promise.all([describeServer(ctx, node, serves), describeServer(ctx, model, serves)])
   const differences = [
+    ...(serves ? await describeOlderRelease(ctx, node, model, acceptedRelease) : []),
     ...[...models].flatMap(([key, text]) => (own.has(key) ? [] : `it lacks ${text}`)),
     ...[...own].flatMap(([key, text]) => (models.has(key) ? [] : `only it has ${text}`)),
   ]

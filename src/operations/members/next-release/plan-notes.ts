@@ -36,26 +36,32 @@ function toNote(change: ReleaseChange): Note {
   return warningNote(`Warning: ${sentence}`, 'another release', [`${change.node} ${change.nextRelease}`])
 }
 
-const toRisk = (changes: readonly ReleaseChange[]): Risk => ({
+const toRisk = (changes: readonly ReleaseChange[], model: NodeName | undefined): Risk => ({
   name: otherReleaseRisk,
   topic: 'change',
-  description: 'A restart brings another release of ZooKeeper, without the checks of an upgrade',
+  description: changes.some(({ node }) => node === model)
+    ? `A restart, or a copy of the installation of ${model}, brings another release of ZooKeeper, without the checks of an upgrade`
+    : 'A restart brings another release of ZooKeeper, without the checks of an upgrade',
   items: changes.map(formatReleaseChange),
   extent: changes.map(({ node, nextRelease }) => `${node} ${nextRelease}`),
   ways: [putReleaseBackAdvice],
 })
 
-/** Returns the options of a rollout that restarts these members, and does not mean to change their release. */
+/**
+ * Returns the options of a rollout that restarts these members, and does not mean to change their release.
+ * New machines get a copy of the installation of `model`, and so the release of its next start.
+ */
 export async function assessNextReleases(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
+  model?: NodeName,
 ): Promise<Pick<MemberRolloutOptions, 'nextReleases'>> {
-  const changes = await listReleaseChanges(ctx, nodes)
+  const changes = await listReleaseChanges(ctx, [...new Set(model === undefined ? nodes : [...nodes, model])])
   const risky = changes.filter(needsAcceptance)
   const harmless = changes.filter(change => !needsAcceptance(change))
   return {
     nextReleases: {
-      notes: [...(risky.length > 0 ? [riskNote(toRisk(risky))] : []), ...harmless.map(toNote)],
+      notes: [...(risky.length > 0 ? [riskNote(toRisk(risky, model))] : []), ...harmless.map(toNote)],
       acceptedByNode: new Map(risky.map(({ node, nextRelease }) => [node, nextRelease])),
     },
   }

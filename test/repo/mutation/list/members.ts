@@ -172,6 +172,22 @@ export const memberMutations: readonly Mutation[] = [
     tests: [`${folder}/next-release.test.ts`],
   },
   {
+    name: 'rollout/copied-release',
+    rule: 'A copy of an installation with an older release needs an acceptance.',
+    file: 'src/operations/members/membership/plan-changes.ts',
+    find: 'newMachines.length > 0 ? donor : undefined',
+    replace: 'undefined',
+    tests: [`${folder}/membership/plan.test.ts`],
+  },
+  {
+    name: 'rollout/older-new-server',
+    rule: 'A new server with an older release than its model gets no vote.',
+    file: 'src/operations/members/membership/same-as-model-gate.ts',
+    find: 'isOlder(version, modelVersion) ?',
+    replace: 'false ?',
+    tests: [`${folder}/same-server.test.ts`],
+  },
+  {
     name: 'rollout/release-before-stop',
     rule: 'The release of the next start is read again before each stop.',
     file: 'runbooks/member-by-member.ts',

@@ -107,6 +107,23 @@ test('a new server must have the options of its model, but may have its own name
   expect(await ask()).toMatchObject({ well: true })
 })
 
+test('a new server must not run an older release than its model, unless the plan has accepted that one', async () => {
+  const { ctx, member } = fakeEnsemble()
+  const ask = (version: string, accepted: { acceptedRelease?: string } = {}) => {
+    member(2).version = version
+    const check = { ask: 'same-as-model', node: 'zk2', model: 'zk1', serves: true, ...accepted } as const
+    return sameAsModelCheck(check, ctx, new AbortController().signal)
+  }
+
+  expect(await ask('3.8.6')).toMatchObject({
+    well: false,
+    saw: 'beside zk1, it runs ZooKeeper 3.8.6, which is older than 3.9.5',
+  })
+  expect(await ask('3.8.6', { acceptedRelease: '3.8.8' })).toMatchObject({ well: false })
+  expect(await ask('3.8.6', { acceptedRelease: '3.8.6' })).toMatchObject({ well: true })
+  expect(await ask('3.9.7')).toMatchObject({ well: true })
+})
+
 test.each([
   ['-Xloggc:/var/log/gc-2026-12-31_02-21-52.log', '-Xloggc:/var/log/gc-2027-01-02_09-00-00.log', 0],
   ['-Xlog:gc:file=/var/log/gc-17986.log:time:filecount=5', '-Xlog:gc:file=/var/log/gc-17987.log:time:filecount=5', 0],

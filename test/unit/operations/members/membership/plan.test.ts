@@ -15,7 +15,7 @@ import {
   listFirstStartEdits,
   listServerListEdits,
 } from '../../../../../src/operations/members/membership/list-edits.ts'
-import { identifyMachine } from '../../../../../src/operations/members/membership/new-machine.ts'
+import { identifyMachine, planNewMachine } from '../../../../../src/operations/members/membership/new-machine.ts'
 import {
   type MembershipRequest,
   planMembershipChange as planMembershipChangeAlone,
@@ -176,6 +176,25 @@ describe('a replacement at the old address', () => {
 
   test('is refused while the member serves', async () => {
     await expect((await ensemble(3)).plan(request)).rejects.toThrow('zk3 serves')
+  })
+
+  test('needs an acceptance if the copied installation has an older release, although nobody restarts', async () => {
+    const { plan, member } = await ensemble(3)
+    member(3).process = undefined
+    member(1).nextVersion = '3.8.6'
+    const planCopy = (flags: ConsentFlags) => {
+      vi.mocked(planNewMachine).mockImplementationOnce(async (_, node, { copy }) => ({
+        node,
+        copy,
+        install: undefined,
+      }))
+      return plan({ ...request, ...flags })
+    }
+
+    await expect(planCopy({})).rejects.toThrow(/copy of the installation of zk1.*3.9.5 now, 3.8.6 at its next start/s)
+    const checks = listChecks(await planCopy({ accept: ['other-release'] }))
+    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk1', accepted: '3.8.6' })
+    expect(checks).toContainEqual(expect.objectContaining({ ask: 'same-as-model', acceptedRelease: '3.8.6' }))
   })
 
   test('names all that is wrong with the machine, and its gate sees data that came later', async () => {
