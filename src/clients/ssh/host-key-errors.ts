@@ -1,5 +1,6 @@
 // Explains why a server's host key is not accepted, and what to do about it.
 
+import { errorMessage } from '../../base/errors.ts'
 import { prefixSuggestion, type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import {
@@ -16,8 +17,10 @@ import { describeStateBeforeLogin, describeTarget, type SshTarget } from './targ
 /** Returns the error for a key that known_hosts does not confirm, or undefined if it does. */
 export function findHostKeyError(target: SshTarget, offeredKeyBytes: Buffer): NodeError | undefined {
   const keyDescription = `${getSshKeyType(offeredKeyBytes.toString('base64'))} ${sshKeyFingerprint(offeredKeyBytes)}`
+  const revocationError = findRevocationError(target, offeredKeyBytes, keyDescription)
+  if (revocationError) return revocationError
+
   const hostKeyVerdict = verifyHostKey(target.known, offeredKeyBytes)
-  const knownHostsName = formatKnownHostsName(target.host, target.port)
   const stateBeforeLogin = describeStateBeforeLogin(target, 'host key')
   switch (hostKeyVerdict.kind) {
     case 'known':
@@ -43,11 +46,29 @@ export function findHostKeyError(target: SshTarget, offeredKeyBytes: Buffer): No
         offeredKeyBytes,
       )
     case 'revoked':
-      return new HostKeyChangedError(target.name, {
-        what: `${describeTarget(target)} shows ${keyDescription}, which ${hostKeyVerdict.revokingEntry.where} revokes`,
-        state: stateBeforeLogin,
-        next: [`first find out which machine answers at ${knownHostsName}`],
-      })
+      return keyRevokedError(target, keyDescription, hostKeyVerdict.revokingEntry.where)
+  }
+}
+
+const keyRevokedError = (target: SshTarget, keyDescription: string, revokedIn: string): NodeError =>
+  new HostKeyChangedError(target.name, {
+    what: `${describeTarget(target)} shows ${keyDescription}, which ${revokedIn} revokes`,
+    state: describeStateBeforeLogin(target, 'host key'),
+    next: [`first find out which machine answers at ${formatKnownHostsName(target.host, target.port)}`],
+  })
+
+/** Follows `RevokedHostKeys`. */
+function findRevocationError(target: SshTarget, offeredKey: Buffer, keyDescription: string): NodeError | undefined {
+  const { revokedKeys } = target
+  if (!revokedKeys) return undefined
+  try {
+    return revokedKeys.has(offeredKey) ? keyRevokedError(target, keyDescription, revokedKeys.file) : undefined
+  } catch (error) {
+    return new HostKeyChangedError(target.name, {
+      what: `can't tell whether ${revokedKeys.file} revokes the key of ${describeTarget(target)}: ${errorMessage(error)}`,
+      state: describeStateBeforeLogin(target, 'host key'),
+      next: [`correct that, or RevokedHostKeys in ${target.configFile}`],
+    })
   }
 }
 

@@ -92,7 +92,7 @@ async function createTarget(
   ssh: SshSettings,
   files: SshFileCache,
 ): Promise<SshTarget> {
-  const { hostAlias, host, port, user, hostKeyAlias, identityFiles } = hostSettings
+  const { hostAlias, host, port, user, hostKeyAlias, identityFiles, revokedKeysFile } = hostSettings
   const identityPaths = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const defaultKeyFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
@@ -128,6 +128,7 @@ async function createTarget(
     agent: resolveAgentSocket(hostSettings.identityAgent ?? 'SSH_AUTH_SOCK', ssh.agent) || undefined,
     knownAs,
     known: findKnownHostKeys((await Promise.all(hostKeyFiles.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),
+    revokedKeys: revokedKeysFile === undefined ? undefined : await files.revokedKeys(revokedKeysFile),
     knownHostsFile: hostKeyFiles[0] ?? '~/.ssh/known_hosts',
     configFile: ssh.config,
     configNotes: hostSettings.notes,

@@ -6,12 +6,14 @@ import { readSshConfigFile, type SshConfigFile } from './config/config-file.ts'
 import { globPaths } from './config/glob.ts'
 import { expandTilde, readSshIdentity, type SshIdentity } from './identities.ts'
 import { type KnownHostKey, parseKnownHosts } from './known-hosts.ts'
+import { type RevokedKeys, readRevokedKeys } from './revoked-keys.ts'
 
 /** A cache of SSH files. Failed reads are not cached. */
 export interface SshFileCache {
   /** Returns the file's text, or '' if it does not exist. */
   text(path: string): Promise<string>
   knownKeys(knownHostsFile: string): Promise<readonly KnownHostKey[]>
+  revokedKeys(file: string): Promise<RevokedKeys>
   readIdentity(keyFile: string): Promise<SshIdentity>
   readConfig(configPath: string): Promise<SshConfigFile>
   glob(globPattern: string): Promise<readonly string[]>
@@ -24,6 +26,7 @@ export function createSshFileCache(): SshFileCache {
   return {
     text: memoize(readIfThere),
     knownKeys: memoize(async hostsFile => parseKnownHosts(await readIfThere(expandTilde(hostsFile)), hostsFile)),
+    revokedKeys: memoize(readRevokedKeys),
     readIdentity: memoize(readSshIdentity),
     readConfig: memoize(readSshConfigFile),
     glob: memoize(globPaths),

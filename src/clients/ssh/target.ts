@@ -7,6 +7,7 @@ import type { SshConcern } from './config/keywords.ts'
 import type { ProxyCommand } from './config/proxy-command.ts'
 import { expandTilde, type SshIdentity } from './identities.ts'
 import type { KnownHostKey } from './known-hosts.ts'
+import type { RevokedKeys } from './revoked-keys.ts'
 
 /** From the cluster file and ~/.ssh/config. */
 export interface SshTarget {
@@ -32,6 +33,7 @@ export interface SshTarget {
   readonly knownAs: { readonly host: string; readonly port: number }
   /** The lines of known_hosts about this server. */
   readonly known: readonly KnownHostKey[]
+  readonly revokedKeys?: RevokedKeys | undefined
   /** The file to which an unknown key would be added. Used in messages. */
   readonly knownHostsFile: string
   readonly configFile: string

@@ -22,6 +22,7 @@ export interface SshHostSettings extends SshTokenValues {
   readonly proxyCommand: ProxyCommand | undefined
   readonly userKnownHostsFiles: readonly string[] | undefined
   readonly globalKnownHostsFiles: readonly string[] | undefined
+  readonly revokedKeysFile: string | undefined
   readonly notes: readonly SshConfigNote[]
 }
 
@@ -58,6 +59,7 @@ export async function resolveSshHostSettings(
     line.args.map(path => expandPathTokens(path, allTokens, token => lines.note(line, `dcosctl can't expand ${token}`)))
   const identityAgentLine = firstLines.get('identityagent')
   const userKnownHostsLine = firstLines.get('userknownhostsfile')
+  const revokedKeysLine = firstLines.get('revokedhostkeys')
   const identityPaths = [...lines.identityFiles].flatMap(expandPaths)
   return {
     ...allTokens,
@@ -71,6 +73,7 @@ export async function resolveSshHostSettings(
     proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, allTokens, lines.untrustedFile),
     userKnownHostsFiles: userKnownHostsLine && expandPaths(userKnownHostsLine),
     globalKnownHostsFiles: firstLines.get('globalknownhostsfile')?.args,
+    revokedKeysFile: revokedKeysLine && !isNone(revokedKeysLine.args) ? expandPaths(revokedKeysLine)[0] : undefined,
     notes: lines.notes,
   }
 }

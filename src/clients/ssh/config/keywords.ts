@@ -5,7 +5,7 @@ const words = (spaceSeparatedWords: string): readonly string[] => spaceSeparated
 /** These decide which machine is reached, as whom, and by which host key. dcosctl does not guess their value. */
 export const decisiveKeywords: ReadonlySet<string> = new Set(
   words(`hostname user port identityfile identitiesonly identityagent proxyjump proxycommand proxyusefdpass
-    userknownhostsfile hostkeyalias canonicalizehostname knownhostscommand`),
+    userknownhostsfile hostkeyalias canonicalizehostname knownhostscommand revokedhostkeys`),
 )
 
 /** The keywords whose values are used, or checked, in `host-settings.ts`. */
@@ -33,7 +33,7 @@ export const offValue = /^(no|false|none)$/i
 
 export const unsupportedKeywords: ReadonlyMap<string, UnsupportedKeyword> = new Map([
   // dcosctl may get in where ssh would not, or from another address.
-  ...unsupported('bindaddress bindinterface refuseconnection requiredrsasize revokedhostkeys', 'always', offValue),
+  ...unsupported('bindaddress bindinterface refuseconnection requiredrsasize', 'always', offValue),
   ...unsupported('pubkeyauthentication', 'always', /^(yes|true|unbound|host-bound)$/i),
   // ssh may get in where dcosctl can't.
   ...unsupported('ciphers kexalgorithms macs', 'route'),

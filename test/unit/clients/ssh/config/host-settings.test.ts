@@ -126,7 +126,6 @@ test.each([
 })
 
 test.each([
-  ['RevokedHostKeys /etc/revoked', 'always', 'does not follow RevokedHostKeys'],
   ['BindInterface tun0', 'always', 'does not follow BindInterface'],
   ['ProxyJmp bastion', 'always', 'does not know ProxyJmp'],
   ['User core ops', 'always', 'User takes one value'],
