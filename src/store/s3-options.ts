@@ -60,13 +60,7 @@ export function formatS3Location({ bucket, prefix, endpoint }: S3Options): strin
   return `s3://${[bucket, prefix].filter(bucketOrPrefix => bucketOrPrefix !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-/** @param configuredEndpoint what the variables or the profile name, for a store without an `endpoint` */
-export function createS3Client(
-  sdk: S3Sdk,
-  options: S3Options,
-  proxyOptions: ProxyEnvironmentOptions,
-  configuredEndpoint?: string,
-): S3Client {
+export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: ProxyEnvironmentOptions): S3Client {
   const { endpoint, credentials, profile, timeouts = defaultS3Timeouts } = options
   const createRouteHandler = async (protocol: string, route: OutboundRoute | undefined) => {
     const agent = await createRouteAgent(protocol, route)
@@ -87,7 +81,6 @@ export function createS3Client(
     ...(profile === undefined ? {} : { profile, logger: { debug() {}, info() {}, warn() {}, error() {} } }),
     ...(options.pathStyle === undefined ? {} : { forcePathStyle: options.pathStyle }),
     ignoreConfiguredEndpointUrls: true,
-    ...(configuredEndpoint === undefined ? {} : { endpoint: configuredEndpoint }),
     // Other servers answer 411 or 501 to the SDK's checksums. We rely on our own SHA-256.
     ...(endpoint === undefined
       ? {}

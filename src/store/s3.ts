@@ -34,19 +34,20 @@ import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type
  * @param getNow the clock from which Object Lock's retention is counted
  */
 export async function createS3Store(
-  s3Options: S3Options,
+  namedOptions: S3Options,
   getNow: () => Date,
   proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
-  const endpoint = s3Options.endpoint ?? (await findConfiguredEndpoint(sdk, s3Options.profile, 's3'))
+  const endpoint = namedOptions.endpoint ?? (await findConfiguredEndpoint(sdk, namedOptions.profile, 's3'))
+  const s3Options = { ...namedOptions, endpoint }
   const client = createS3Client(
     sdk,
     { ...s3Options, pathStyle: await usesPathStyle(s3Options, proxyOptions) },
     proxyOptions,
-    endpoint,
   )
-  const location = formatS3Location(s3Options)
+  // Plans and journals name the store by this, so it must not depend on the environment.
+  const location = formatS3Location(namedOptions)
   const Bucket = s3Options.bucket
   const storeKeyPrefix = s3Options.prefix === '' ? '' : `${s3Options.prefix}/`
   if (storeKeyPrefix !== '') assertValidStoreKey(location, s3Options.prefix)

@@ -5,6 +5,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Secret } from '../../../src/base/secret.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
 import { createS3Store } from '../../../src/store/s3.ts'
 import { defaultS3Timeouts } from '../../../src/store/s3-retry.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -120,4 +122,24 @@ describe.each(['the cluster file', 'AWS_PROFILE'])('a profile named in %s', plac
 
     expect(error.message).toContain(`can't list: ${s3} does not answer`)
   })
+})
+
+test("a server that a variable names gets none of the SDK's checksums, like one in the cluster file", async () => {
+  const headerNames: string[] = []
+  const url = await serve(async (request, response) => {
+    headerNames.push(...Object.keys(request.headers))
+    await request.toArray()
+    response.writeHead(200, { 'content-length': request.method === 'HEAD' ? 1 : 0, etag: '"1"' }).end()
+  })
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv('AWS_ENDPOINT_URL_S3', url)
+  const credentials = { accessKeyId: 'USER', secretAccessKey: new Secret('test') }
+  const options = { bucket: 'backups', prefix: '', region: 'eu-west-1', credentials, timeouts }
+  const store = await createS3Store(options, () => new Date(), { env: {}, warn() {} })
+
+  await store.put('one', bytesToStream(Buffer.from('1')))
+
+  expect(headerNames).toContain('authorization')
+  expect(headerNames.filter(name => name.includes('checksum'))).toEqual([])
+  expect(store.where).toBe('s3://backups')
 })
