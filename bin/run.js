@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs'
 import { constants, enableCompileCache } from 'node:module'
 import { join } from 'node:path'
+import { moveGlobalFlags } from './global-flags.js'
 import { guardOutput } from './guard-output.js'
 
 // First of all: until here, SIGHUP ends Node even under nohup. See src/base/nohup.ts.
@@ -30,7 +31,7 @@ process.env.OCLIF_DISABLE_ENGINE_WARNING = '1'
 
 const { handle, run } = await import('@oclif/core')
 guardOutput()
-const typed = process.argv.slice(2)
+const typed = moveGlobalFlags(process.argv.slice(2))
 const args = typed[0] === 'help' ? [...typed.slice(1).filter(word => !word.startsWith('-')), '--help'] : typed
 // Not oclif's `execute`: it waits for stdout to drain, and fails if the reader is slow or gone.
 await run(args, import.meta.url).catch(handle)

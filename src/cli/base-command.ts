@@ -17,7 +17,7 @@ import {
   supportsColours,
   toErrorJson,
 } from './failure.ts'
-import { windowFlag } from './run-flags.ts'
+import { planFileExistsError, windowFlag } from './run-flags.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {
@@ -94,8 +94,9 @@ export abstract class BaseCommand extends Command {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
     })
     refusePlaceholders(parseResult.flags)
-    const { config: clusterFilePath, until, 'expect-plan': expectedPlan } = parseResult.flags as ParsedValues
-    // Planning may take minutes, and reads the file only afterwards.
+    const { config: clusterFilePath, until, 'expect-plan': expectedPlan, plan, out } = parseResult.flags as ParsedValues
+    // Planning may take minutes, and uses these files only afterwards.
+    if (plan && typeof out === 'string' && existsSync(out)) throw planFileExistsError(out)
     if (typeof expectedPlan === 'string' && !existsSync(expectedPlan))
       throw usageError(
         `There is no plan file ${expectedPlan}.`,

@@ -13,6 +13,7 @@ import {
 } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { dcosctlVersion } from '../base/version.ts'
+import { planFileExistsError } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
@@ -31,8 +32,7 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   try {
     await writeFile(path, `${JSON.stringify(plan, null, 2)}\n`, { flag: 'wx', mode: 0o600 })
   } catch (error) {
-    if (hasErrorCode(error, 'EEXIST'))
-      throw usageError(`The plan can't be saved: ${path} exists.`, 'give --out another name, or delete that file')
+    if (hasErrorCode(error, 'EEXIST')) throw planFileExistsError(path)
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
   // `restore` takes any other name for that of a backup.
