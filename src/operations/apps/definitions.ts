@@ -65,6 +65,8 @@ function detectKind(definition: DefinitionValueWithPath): FoundDefinition['kind'
   const hasAnyField = (...fieldNames: readonly string[]) => fieldNames.some(fieldName => definition.at(fieldName).isSet)
   if (lists.some(([listKey]) => Array.isArray(definition.at(listKey).value))) return 'group'
   if (definition.at('containers').items.length > 0) return 'pod'
+  // A job of Chronos has `cpus` and `uris` too.
+  if (hasAnyField('name') && hasAnyField('schedule', 'parents') && !hasAnyField('id')) return undefined
   if (hasAnyField('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
   if (!hasAnyField('id')) return undefined
   if (hasAnyField('containers')) return 'pod'
