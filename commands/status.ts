@@ -4,6 +4,7 @@ import { BaseCommand } from '../src/cli/base-command.ts'
 
 export default class Status extends BaseCommand {
   static override summary = 'Show the masters, agents, apps, active run and newest backup.'
+  static override description = 'Its exit code says nothing about health. For monitoring, use `dcosctl check`.'
   static override examples = [
     '<%= config.bin %> status',
     { description: 'Leave it open during an upgrade:', command: '<%= config.bin %> status --watch' },

@@ -15,8 +15,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: "a backup failed its read-back, or the newe
     { description: 'Show which backups would be deleted, and why:', command: '<%= config.bin %> backup prune --plan' },
     '<%= config.bin %> backup prune',
     {
-      description: 'Prune after each nightly backup (a line for crontab):',
-      command: '0 2 * * *  <%= config.bin %> backup --quiet ; <%= config.bin %> backup prune --quiet',
+      description: 'Prune every night (a line for crontab):',
+      command: '0 5 * * *  /usr/local/bin/<%= config.bin %> backup prune --quiet --config /home/ops/dcosctl.yaml',
     },
   ]
   static override flags = {

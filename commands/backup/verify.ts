@@ -30,8 +30,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'it is damaged, below the level that you as
       command: '<%= config.bin %> backup verify --drill-on m3',
     },
     {
-      description: 'Every week, from cron: open as many backups as fit into two hours:',
-      command: '<%= config.bin %> backup verify --open --all --within 2h --age-identity /etc/dcosctl/age-key',
+      description: 'Open as many backups as fit into two hours:',
+      command: '<%= config.bin %> backup verify --open --all --within 2h --age-identity age.key',
     },
   ]
   static override args = {

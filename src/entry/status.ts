@@ -21,7 +21,9 @@ export async function runStatus(command: BaseCommand, flags: StatusFlags) {
     const { formatStatusLayout } = await import('../health/status/page.ts')
     // Skip the progress display for JSON and HTML, which scripts and cron use.
     const isForScript = command.jsonEnabled() || flags.html !== undefined
-    const { json, layOut } = await (isForScript ? collect : collectWithProgress)(ctx)
+    const { fullDiagnosis } = await import('../health/causes/complete-diagnosis.ts')
+    const options = { ...fullDiagnosis, reportsChecks: command.jsonEnabled() }
+    const { json, layOut } = await (isForScript ? collect(ctx, new Date(), options) : collectWithProgress(ctx))
     const now = new Date()
     if (flags.html === undefined) command.printResult(formatStatusLayout(layOut(now)))
     else {

@@ -22,6 +22,8 @@ export interface StatusOptions {
   /** The basic health checks to run. A page that is kept open repeats only those that log in to no agent. */
   readonly checkMode?: 'all' | 'repeated'
   readonly findsChanges?: boolean
+  /** Set for a script, which would take checks that are left out for checks that pass. */
+  readonly reportsChecks?: boolean
   /** By default, each fact is asked for once, and waited for. */
   readonly query?: Query
 }
@@ -33,7 +35,7 @@ const notRepeatedCheckIds = ['one-version', 'no-deployments']
 
 interface CompletedDiagnosis {
   readonly causes: readonly DiagnosedCause[]
-  /** Set only for `checks: 'repeated'`. */
+  /** Set only for a page that is kept open, and with `reportsChecks`. */
   readonly checks?: QueryResult<HealthChecksSummary>
 }
 
@@ -42,7 +44,7 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   ctx: ClusterContext,
   queryFact: Query,
   diagnose: (evidence: E) => readonly DiagnosedCause[],
-  { checkMode, findsChanges }: StatusOptions,
+  { checkMode, findsChanges, reportsChecks }: StatusOptions,
 ): (evidence: E) => Promise<CompletedDiagnosis> {
   const basicChecksQuery = checkMode && queryFact('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
   return async evidence => {
@@ -56,16 +58,17 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
     const causes = findsChanges
       ? await addChangesAndErrors(ctx, queryFact, baseCauses, evidence, diagnoseBehindFirewall)
       : baseCauses
-    if (checkMode !== 'repeated' || !checksResult) return { causes }
-    return {
-      causes,
-      checks: mapQueryResult(checksResult, ({ failed, ...checksSummary }) => ({
-        ...checksSummary,
-        failed: failed.map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
-      })),
-    }
+
+    if (!basicChecksQuery || !(checkMode === 'repeated' || reportsChecks)) return { causes }
+    return { causes, checks: mapQueryResult(await basicChecksQuery, summarizeChecks) }
   }
 }
+
+const summarizeChecks = ({ at, all, failed }: Awaited<ReturnType<typeof runBasicChecks>>): HealthChecksSummary => ({
+  at,
+  all,
+  failed: failed.map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
+})
 
 async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['checkMode']) {
   // Load the checks while the logins are under way.

@@ -163,7 +163,7 @@ export interface ClusterQueryResults {
 export interface ClusterStatus extends ClusterQueryResults {
   /** The diagnosed causes, worst first. */
   readonly causes: readonly DiagnosedCause[]
-  /** The results of the `dcosctl check` checks. Only `status --watch` shows them. */
+  /** The results of the `dcosctl check` checks. Only `--watch` and `--json` have them. */
   readonly checks?: QueryResult<HealthChecksSummary>
   /** Suggested next commands; empty if everything is healthy. */
   readonly next: readonly Suggestion[]

@@ -75,7 +75,7 @@ const answers: readonly Answer[] = [
       'backup.value.passedOver[].backup': 'newer backups that are not good',
       'backup.trouble': 'why the store could not be read',
       'lock.value': 'the run that holds the lock, in words, or null',
-      'checks.value.failed[].id': 'the checks that fail',
+      'checks.value.failed[].id': 'the basic checks that fail or get no answer, also during a run',
       ...causes,
     },
   },

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { suggest } from '../../../../src/base/text/suggestion.ts'
 import { verifyNodeIdentity } from '../../../../src/cluster/context/dcos-kind.ts'
+import { fullDiagnosis } from '../../../../src/health/causes/complete-diagnosis.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { toStatusJson } from '../../../../src/health/json.ts'
 import type { ClusterStatus } from '../../../../src/health/status/cluster-status.ts'
@@ -383,4 +384,15 @@ test('it names an agent whose detect_ip prints a wrong address, and what to type
   const page = formatStatusPage(await getClusterStatus({ ...ctx, hosts: { ...ctx.hosts, host } }), now)
 
   expect(page.replaceAll(/\s+/g, ' ')).toMatch(/detect_ip prints 10.9.9.9, not 127.*log in to a1, and make that script/)
+})
+
+test('a script gets the checks that fail, also beside a master that is off', async () => {
+  const fake = fakeContext()
+  fake.node('m2').reachable = false
+
+  const json = toStatusJson(await getClusterStatus(fake.ctx, now, { ...fullDiagnosis, reportsChecks: true }))
+
+  expect(json.checks).toMatchObject({
+    value: { failed: expect.arrayContaining([expect.objectContaining({ id: 'zookeeper-quorum' })]) },
+  })
 })
