@@ -55,7 +55,7 @@ export class RemovedZnodes {
 }
 
 /** The transactions that no log has, by the last one before them. */
-export interface LogGap {
+interface LogGap {
   readonly afterZxid: bigint
   readonly afterTimeMs: number | undefined
   readonly untilTimeMs: number

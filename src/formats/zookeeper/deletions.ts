@@ -8,7 +8,7 @@ import { decodeTransactionLog } from './transaction-log.ts'
 import { getParentZnodePath, isApplicationPath, isAtOrBelow } from './znode-path.ts'
 
 /** A recursive delete stands still for seconds during an election. A session that waits longer begins a new deletion. */
-export const maxGapInDeletionMs = 30_000
+const maxGapInDeletionMs = 30_000
 
 /** The server's own session, which removes empty containers and expired znodes (ContainerManager.java). */
 const serverSession = 0n
