@@ -43,6 +43,9 @@ export interface LogFileLimits {
   readonly waitSeconds?: number
 }
 
+/** Longer than most starts take to fail. */
+export const maxWaitForErrorSeconds = 8
+
 const readLogFilesScript = readScript(import.meta, 'scripts/read-log-files.sh')
 
 /** The script prints up to four files, in base64. */

@@ -155,7 +155,7 @@ function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'uptime'> | u
   const [, launchFailureReason] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
   if (launchFailureReason) return { exitText: launchFailureReason, isBeforeMain: true }
   // A process that exits with 0 gets no message of its own.
-  return /scheduling restart|Scheduled restart job/.test(text) ? { exitText: 'exit 0', isBeforeMain: false } : undefined
+  return isRestartMessage(text) ? { exitText: 'exit 0', isBeforeMain: false } : undefined
 }
 
 /** Returns the failed attempts that explain the unit's present state, oldest first. */
@@ -232,3 +232,6 @@ export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength)
 
 /** What scripts/journal.sh needs. */
 export const journalVariables = { knownFaults: [...knownFaultPatterns, abnormalExitText].join('|') }
+
+/** True for the line in which systemd says that it starts a unit again. */
+export const isRestartMessage = (text: string): boolean => /scheduling restart|Scheduled restart job/.test(text)

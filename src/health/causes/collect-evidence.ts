@@ -15,7 +15,7 @@ import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { hasAutopurge } from '../../cluster/ensemble/setting-risks.ts'
 import type { LogFilesOrError } from '../../cluster/host/log-file-diagnostics.ts'
-import { readServerLogFiles } from '../../cluster/host/log-files.ts'
+import { maxWaitForErrorSeconds, readServerLogFiles } from '../../cluster/host/log-files.ts'
 import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import { toQuote } from '../../cluster/host/unit-journal.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
@@ -53,8 +53,6 @@ export async function collectNodeEvidence(
     : { ...diagnostics, skewSeconds: [diagnostics.now - localEndSeconds, diagnostics.now + 1 - queriedAtUnixSeconds] }
 }
 
-/** Longer than most starts take to fail. */
-const maxWaitForErrorSeconds = 8
 /** A server that has run for this long is not about to fail at its start. */
 const maxLoopSeconds = 30
 const maxLogFileBytes = 256 * 1024

@@ -10,7 +10,14 @@ import type { EnsembleMember } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findLoggingServer } from '../../cluster/context/ensemble-kind.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
-import { type LogFile, type LoggingServer, mergeLogFiles, readServerLogFiles } from '../../cluster/host/log-files.ts'
+import {
+  type LogFile,
+  type LoggingServer,
+  maxWaitForErrorSeconds,
+  mergeLogFiles,
+  readServerLogFiles,
+} from '../../cluster/host/log-files.ts'
+import { isRestartMessage } from '../../cluster/host/unit-journal.ts'
 import {
   maxJournalEntriesPerRead,
   parseJournalctlSinceFlag,
@@ -50,6 +57,11 @@ const toServiceName = (unit: string): string => (unit.endsWith('.service') ? uni
 /** About as much as the most entries that are read from a journal. */
 const maxLogFileBytes = 4 * 1024 * 1024
 
+const recentMicroseconds = 30e6
+
+const wasJustRestarted = ({ entries, upTo }: SystemdJournalBatch): boolean =>
+  entries.some(({ time, text }) => time > upTo - recentMicroseconds && isRestartMessage(text))
+
 /** Reads both the journal of the server's unit and its files. */
 function createServerLogReader(server: LoggingServer, unit: string): LogReader {
   let cursor: string | undefined
@@ -60,7 +72,9 @@ function createServerLogReader(server: LoggingServer, unit: string): LogReader {
     firstFrom ??= from
     const journal = await readNodeJournal(host, unit, from)
     const isFirstRead = cursor === undefined
-    const limits = { maxBytes: maxLogFileBytes, cursor: cursor ?? '' }
+    // Each start empties a .out file, so a server that fails again and again may not have written its error yet.
+    const waitSeconds = isFirstRead && wasJustRestarted(journal) ? maxWaitForErrorSeconds : 0
+    const limits = { maxBytes: maxLogFileBytes, cursor: cursor ?? '', waitSeconds }
     const logFiles = await readServerLogFiles(host, server, limits).catch(errorMessage)
     if (typeof logFiles === 'string') {
       const notes = hasFailed ? [] : [`ZooKeeper's log files on ${host.name} can't be read: ${logFiles}`]

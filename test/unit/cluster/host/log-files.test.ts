@@ -15,7 +15,7 @@ import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 
 /** ROOT in a text stands for the host's folder. */
-async function hostWith(files: Record<string, string>, unitProperties = '') {
+async function hostWith(files: Record<string, string>, unitProperties = '', journalctl = ':') {
   const root = scratch()
   const write = (path: string, text: string) => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
@@ -24,7 +24,7 @@ async function hostWith(files: Record<string, string>, unitProperties = '') {
   for (const [path, text] of Object.entries({ 'zk/conf/zoo.cfg': '', unit: unitProperties, ...files }))
     write(path, text)
 
-  const shell = await localShell(join(root, 'programs'), { systemctl: `cat ${root}/unit`, journalctl: ':' })
+  const shell = await localShell(join(root, 'programs'), { systemctl: `cat ${root}/unit`, journalctl })
   const users: unknown[] = []
   const host: Host = {
     ...shell,
@@ -145,6 +145,23 @@ test('node logs keeps to --since, and follows a file that grows or is written ag
   expect(await readWords()).toEqual(['second'])
   write(path, line('again') + line('x'.repeat(200)))
   expect(await readWords()).toEqual(['again', 'x'.repeat(200)])
+})
+
+test('node logs waits for the error of a server that is started again and again', async () => {
+  const message = 'zk.service: Scheduled restart job, restart counter is at 3.'
+  const entry = { __REALTIME_TIMESTAMP: `${Date.now()}000`, __CURSOR: 'c1', MESSAGE: message }
+  const path = 'zk/logs/zookeeper.out'
+  const { root, host, server } = await hostWith({ [path]: '' }, '', `echo '${JSON.stringify(entry)}'`)
+  const failLater = `(sleep 1; echo 'ERROR Invalid config' >${join(root, path)}) >/dev/null 2>&1 &`
+  const failingLate: Host = {
+    ...host,
+    run: (script, options) => host.run(script.includes('errorPattern') ? `${failLater}\n${script}` : script, options),
+  }
+  const reader = chooseLogReader({ ...server, name: 'zk1', runAs: 'zookeeper' } as unknown as EnsembleMember, 'zk')
+
+  const { entries } = await reader(failingLate, '--since=-600s')
+
+  expect(entries.at(-1)?.text).toContain('Invalid config')
 })
 
 describe('a diagnosis', () => {
