@@ -1,6 +1,7 @@
 // Usage: LedgerClient ZOOKEEPER:PORT COMMAND…   Prints a line for each command.
 //   write      writes a ledger with three entries to two bookies, and prints its id
 //   read:ID    prints "whole" if the ledger has its entries, or else the error
+//   delete:ID  deletes the ledger
 import java.util.Collections;
 import java.util.List;
 import org.apache.bookkeeper.client.BKException;
@@ -29,10 +30,17 @@ public class LedgerClient {
     }
   }
 
+  static String run(BookKeeper client, String[] words) throws Exception {
+    if (words[0].equals("write")) return write(client);
+    if (words[0].equals("read")) return read(client, Long.parseLong(words[1]));
+    client.deleteLedger(Long.parseLong(words[1]));
+    return "deleted";
+  }
+
   public static void main(String[] args) throws Exception {
     try (var client = new BookKeeper(args[0])) {
       for (var command : List.of(args).subList(1, args.length))
-        System.out.println(command.equals("write") ? write(client) : read(client, Long.parseLong(command.substring(5))));
+        System.out.println(run(client, command.split(":")));
     }
   }
 }

@@ -89,6 +89,7 @@ export interface Solr {
   stop(): Promise<void>
   /** Creates a collection with one document. */
   create(collection: string): Promise<void>
+  delete(collection: string): Promise<void>
   count(collection: string): Promise<number>
 }
 
@@ -109,6 +110,7 @@ export async function startSolr(ensemble: Ensemble, name: string): Promise<Solr>
       await ask(`admin/collections?action=CREATE&name=${collection}&numShards=1&collection.configName=plain`)
       await ask(`${collection}/update?commit=true`, `-H content-type:application/json -d '[{"id":"1"}]'`)
     },
+    delete: async collection => void (await ask(`admin/collections?action=DELETE&name=${collection}`)),
     count: async collection => JSON.parse(await ask(`${collection}/select?q=id:*`)).response.numFound,
   }
   copyFiles(ensureJars(join(cache, `solr-${version}`), jars), host, programs)
