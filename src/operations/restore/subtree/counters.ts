@@ -60,7 +60,7 @@ export function describeCounters({ counters, skippedCounters }: PlannedCounters)
   const notes: string[] = []
   if (totalIncrementCount > 0)
     notes.push(
-      `Sequence numbers continue as in the backup. To get there, ${totalIncrementCount} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
+      `Sequence numbers continue where they were. To get there, dcosctl creates and deletes ${formatCount(totalIncrementCount, 'temporary znode')} below ${formatCount(counters.length, 'parent')}.`,
     )
   if (totalIncrementCount > quickSteps) {
     const txnLogBytes = counters.reduce((sum, { path, size }) => sum + size * (logBytesPerStep + 2 * path.length), 0)
