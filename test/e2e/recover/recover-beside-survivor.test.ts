@@ -9,7 +9,7 @@ import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
 import { firstList } from '../../utils/plan-notes.ts'
 import { putApp } from '../helpers/lab-apps.ts'
-import { leadersOf, mastersOf, taskProcessesOn } from '../helpers/lab-cluster.ts'
+import { leadersOf, mastersOf } from '../helpers/lab-cluster.ts'
 import { untilWell } from '../helpers/operator.ts'
 import { recoverySite } from '../helpers/recovery-site.ts'
 import { drive, untilTold } from '../helpers/run-story.ts'
@@ -26,6 +26,11 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     (await Promise.all(mastersOf(site.lab).map(node => on(node, `systemctl is-active ${units.join(' ')} || :`))))
       .flatMap(states => states.split('\n'))
       .filter(state => state.startsWith('activ')).length
+  const listTasksOn = async (agent: string): Promise<string[]> => {
+    const state = await on(agent, `curl -fsS http://${site.lab.node(agent).address}:5051/state`)
+    const { frameworks }: { frameworks: { executors: { tasks: { name: string }[] }[] }[] } = JSON.parse(state)
+    return frameworks.flatMap(({ executors }) => executors).flatMap(({ tasks }) => tasks.map(({ name }) => name))
+  }
 
   test('two are lost: what was written after the backup survives, though dcosctl is killed in each stage', async () => {
     const { lab, operator } = site
@@ -108,10 +113,9 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await until('the others have elected leaders', 120, () => hasLeaders().catch(() => false))
     await putApp(lab, '/late', {
       ...app,
-      cmd: 'sleep infinity',
       constraints: [['hostname', 'LIKE', lab.node('a1').address]],
     })
-    const running = await taskProcessesOn(lab, 'a1')
+    expect(await listTasksOn('a1')).toContain('late')
     await lab.fault('cut', 'a1')
     const fingerprints = await site.lose('m1', 'm2')
     await lab.fault('power-cut', 'm3', 'off')
@@ -122,6 +126,6 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     await lab.fault('cut', 'a1', 'off')
 
     // That is the loss which the plan has named.
-    await expect.poll(() => taskProcessesOn(lab, 'a1'), { timeout: 180_000, interval: 2000 }).not.toEqual(running)
+    await expect.poll(() => listTasksOn('a1'), { timeout: 180_000, interval: 2000 }).not.toContain('late')
   })
 })
