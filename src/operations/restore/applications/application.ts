@@ -2,6 +2,7 @@
 
 import type { MissingFlag } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
+import type { ApplicationLayout } from '../../../formats/zookeeper/applications.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { ZnodeEdits } from '../../../plan/actions/restore.ts'
 import type { Note } from '../../../plan/notes.ts'
@@ -80,12 +81,7 @@ export interface ApplicationFindings {
   readonly followUps?: readonly string[]
 }
 
-export interface Application {
-  /** Names it in plans and in `--accept` values. */
-  readonly id: string
-  readonly name: string
-  /** A path is the root of an installation if all of these exist below it. */
-  readonly markerPaths: readonly string[]
+export interface Application extends Pick<ApplicationLayout, 'id' | 'name' | 'markerPaths'> {
   /** DC/OS' own installation, which needs no markers. */
   readonly dcosInstallation?: KnownInstallation
   /**

@@ -1,6 +1,7 @@
 // BookKeeper. A bookie deletes each ledger that has no znode (apache/bookkeeper ScanAndCompareGarbageCollector), and a
 // new ledger's id is the number of a sequential znode (LongZkLedgerIdGenerator).
 
+import { applicationLayouts } from '../../../formats/zookeeper/applications.ts'
 import type { Application, ApplicationFindings, ApplicationZnodes, RestoredInstallation } from './application.ts'
 import { type ApplicationRow, isLiveKnown, listItemPaths, toApplication } from './listed-items.ts'
 import { getRestoredZnode, joinZnodePath, listMatchingPaths } from './znodes.ts'
@@ -10,9 +11,7 @@ const cookies = 'cookies/*'
 const toLedgerId = (relativePath: string): bigint => BigInt(relativePath.replaceAll(/\D/g, ''))
 
 const row: ApplicationRow = {
-  id: 'bookkeeper',
-  name: 'BookKeeper',
-  markerPaths: ['LAYOUT', 'available'],
+  ...applicationLayouts.bookkeeper,
   serverZnodePatterns: ['available/*', 'available/readonly/*'],
   knownServerPattern: cookies,
   identityPath: 'INSTANCEID',

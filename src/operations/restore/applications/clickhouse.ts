@@ -3,18 +3,17 @@
 
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
+import { applicationLayouts, hasMarkers } from '../../../formats/zookeeper/applications.ts'
 import { riskNote } from '../../../plan/risks.ts'
 import type { Application, RestoredInstallation } from './application.ts'
-import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
+import { getRestoredZnode, getZnodeName, listMatchingPaths } from './znodes.ts'
 
 const parts = 'replicas/*/parts/*'
 const losePartsRisk = 'lose-clickhouse-parts'
 const rebuildMetadata = shell`SYSTEM RESTORE REPLICA db.table`
 
 export const clickhouseApplication: Application = {
-  id: 'clickhouse',
-  name: 'ClickHouse',
-  markerPaths: ['replicas', 'block_numbers', 'metadata'],
+  ...applicationLayouts.clickhouse,
   znodes: [
     parts,
     'replicas/*/is_active',

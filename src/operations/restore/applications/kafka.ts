@@ -3,6 +3,7 @@
 import { refusedError } from '../../../base/errors.ts'
 import { formatShortList } from '../../../base/text/format.ts'
 import { shell, suggest } from '../../../base/text/suggestion.ts'
+import { applicationLayouts } from '../../../formats/zookeeper/applications.ts'
 import { uncomparedLossNote } from '../../../plan/notes.ts'
 import type { Application, ApplicationFindings, ApplicationOptions, RestoredInstallation } from './application.ts'
 import { advanceKafkaCounters } from './kafka/counters.ts'
@@ -24,9 +25,7 @@ import { getZnodeName, joinZnodePath, listMatchingPaths } from './znodes.ts'
 const pendingRequests = ['admin/delete_topics/*', 'admin/reassign_partitions', 'admin/preferred_replica_election']
 
 export const kafkaApplication: Application = {
-  id: 'kafka',
-  name: 'Kafka',
-  markerPaths: ['brokers/ids', 'brokers/topics'],
+  ...applicationLayouts.kafka,
   znodes: [
     'brokers/ids/*',
     'brokers/topics/*/partitions/*/state',

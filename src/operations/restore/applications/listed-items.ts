@@ -4,12 +4,13 @@ import { refusedError } from '../../../base/errors.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { capitalize } from '../../../base/text/one-line.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
+import { hasMarkers } from '../../../formats/zookeeper/applications.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { warningNote } from '../../../plan/notes.ts'
 import { type Risk, riskNote } from '../../../plan/risks.ts'
 import type { Application, ApplicationFindings, ApplicationZnodes, RestoredInstallation } from './application.ts'
-import { getRestoredZnode, getZnodeName, hasMarkers, listMatchingPaths } from './znodes.ts'
+import { getRestoredZnode, getZnodeName, listMatchingPaths } from './znodes.ts'
 
 export interface ApplicationRow extends Pick<Application, 'id' | 'name' | 'markerPaths' | 'serverZnodePatterns'> {
   /** Further znodes that are named after its servers, also after stopped ones. */

@@ -5,6 +5,7 @@ import { formatCount } from '../../../base/text/format.ts'
 import { parseMarathonTaskId } from '../../../clients/marathon/task-id.ts'
 import { hasInstanceEnded, listJsonTexts } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
+import { applicationLayouts } from '../../../formats/zookeeper/applications.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { restartedTasksLoss, toLoss } from '../../../plan/losses.ts'
 import { lossNote, type Note, stopNote } from '../../../plan/notes.ts'
@@ -17,10 +18,7 @@ import { formatNamesForNote, getRestoredZnode, getZnodeName, listMatchingPaths }
 const instances = 'state/instance/*/*'
 
 export const marathonApplication: Application = {
-  id: 'marathon',
-  name: 'Marathon',
-  // Metronome has a framework id and instances too, but no groups.
-  markerPaths: ['state/framework-id', 'state/group'],
+  ...applicationLayouts.marathon,
   dcosInstallation: { root: '/marathon', stop: `systemctl stop ${dcosUnits.marathon} on all masters` },
   znodes: [instances, 'state/framework-id', 'state/group', 'leader-curator/*', 'leader'],
   serverZnodePatterns: ['leader-curator/*'],

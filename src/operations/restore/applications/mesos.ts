@@ -5,14 +5,13 @@ import { refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
+import { applicationLayouts } from '../../../formats/zookeeper/applications.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 import type { Application } from './application.ts'
 import { formatStopFirstNote, getZnodeName, listServers } from './znodes.ts'
 
 export const mesosApplication: Application = {
-  id: 'mesos',
-  name: 'Mesos',
-  markerPaths: ['log_replicas'],
+  ...applicationLayouts.mesos,
   dcosInstallation: { root: '/mesos', stop: `systemctl stop ${dcosUnits.mesosMaster} on all masters` },
   znodes: ['log_replicas/*', 'overlay_log_replicas'],
   serverZnodePatterns: ['log_replicas/*'],

@@ -2,6 +2,7 @@
 
 import { inflateSync } from 'node:zlib'
 import { z } from 'zod'
+import { applicationLayouts } from '../../../formats/zookeeper/applications.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { ApplicationRow } from './listed-items.ts'
 
@@ -28,9 +29,7 @@ function listSolrCores(_path: string, bytes: ByteString): readonly string[] | 'u
 export const applicationRows: readonly ApplicationRow[] = [
   // apache/solr ZkController.checkStateInZk and UnloadCoreOnDeletedWatcher
   {
-    id: 'solr',
-    name: 'Solr',
-    markerPaths: ['live_nodes', 'collections', 'aliases.json'],
+    ...applicationLayouts.solr,
     serverZnodePatterns: ['live_nodes/*'],
     itemPatterns: ['collections/*/state.json', 'clusterstate.json'],
     itemNoun: 'core',
@@ -42,9 +41,7 @@ export const applicationRows: readonly ApplicationRow[] = [
   },
   // apache/pulsar ManagedLedgerImpl.initialize
   {
-    id: 'pulsar',
-    name: 'Pulsar',
-    markerPaths: ['managed-ledgers', 'loadbalance'],
+    ...applicationLayouts.pulsar,
     serverZnodePatterns: ['loadbalance/brokers/*'],
     itemPatterns: ['managed-ledgers/*/*/persistent/*', 'managed-ledgers/*/*/*/persistent/*'],
     itemNoun: 'topic',
@@ -57,9 +54,7 @@ export const applicationRows: readonly ApplicationRow[] = [
   },
   // apache/hbase ReplicationLogCleaner
   {
-    id: 'hbase',
-    name: 'HBase',
-    markerPaths: ['rs', 'splitWAL', 'backup-masters'],
+    ...applicationLayouts.hbase,
     serverZnodePatterns: ['rs/*'],
     onlyWithPattern: 'replication/peers/*',
     itemPatterns: ['replication/rs/*/*/*'],
@@ -71,9 +66,7 @@ export const applicationRows: readonly ApplicationRow[] = [
   },
   // apache/pinot RetentionManager and SegmentOnlineOfflineStateModelFactory
   {
-    id: 'pinot',
-    name: 'Pinot',
-    markerPaths: ['IDEALSTATES', 'LIVEINSTANCES', 'STATEMODELDEFS/SegmentOnlineOfflineStateModel'],
+    ...applicationLayouts.pinot,
     serverZnodePatterns: ['LIVEINSTANCES/*'],
     itemPatterns: ['PROPERTYSTORE/SEGMENTS/*/*'],
     itemNoun: 'segment',

@@ -2,6 +2,7 @@
 
 import { isAscii } from 'node:buffer'
 import { formatShortList } from '../../../base/text/format.ts'
+import { hasMarkers, toRegexSource } from '../../../formats/zookeeper/applications.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
@@ -17,8 +18,6 @@ export const joinZnodePath = (rootPath: string, subpath: string): string =>
 
 /** Returns a name as a pattern has it, with `#` for each digit. */
 const maskDigits = (name: string): string => name.replaceAll(/\d/g, '#')
-
-const toRegexSource = (pattern: string): string => pattern.replaceAll('*', '[^/]+').replaceAll('#', '\\d')
 
 /** True if the path matches the pattern, or leads to paths that do. */
 export function leadsToPattern(relativePath: string, pattern: string): boolean {
@@ -53,9 +52,6 @@ export function listPossibleRoots(application: Application, paths: readonly stri
 }
 
 export const parseZnodeCounter = (text = ''): number | undefined => (/^\d{1,10}$/.test(text) ? Number(text) : undefined)
-
-export const hasMarkers = ({ markerPaths }: Pick<Application, 'markerPaths'>, znodes: ApplicationZnodes): boolean =>
-  markerPaths.every(markerPath => znodes.has(markerPath))
 
 /** Returns the names of the servers that have registered. One whose znode can't be read counts too. */
 export const listServers = (application: Application, znodes: ApplicationZnodes): readonly string[] =>
@@ -141,13 +137,10 @@ export class ApplicationZnodeCollector {
   }
 
   listRoots(application: Application): readonly string[] {
-    return [...(this.#znodesByApp.get(application) ?? [])].flatMap(([root, znodes]) =>
-      application.markerPaths.every(
-        marker => znodes.has(marker) || this.#unreadableMarkers.has(joinZnodePath(root, marker)),
-      )
-        ? [root]
-        : [],
-    )
+    return [...(this.#znodesByApp.get(application) ?? [])].flatMap(([root, znodes]) => {
+      const has = (marker: string) => znodes.has(marker) || this.#unreadableMarkers.has(joinZnodePath(root, marker))
+      return hasMarkers(application, { has }) ? [root] : []
+    })
   }
 }
 

@@ -226,6 +226,14 @@ describe('what is not plain text', () => {
     expect(assess({ ...mirror, mode: 'merge', live: [live] }).text).toBe('')
   })
 
+  test('Pulsar is recognized in a backup that was taken while no broker was registered', () => {
+    const from = change(empty, { '/admin/clusters/c': '{}', '/managed-ledgers/t/n/persistent/x': '1' })
+    const wiped = change(empty, { '/namespace/t': '' })
+
+    expect(refusalOf({ ...whole, from, live: [run(wiped, '/loadbalance/brokers/p1:8080')] })).toContain('Pulsar runs')
+    expect(refusalOf({ ...whole, from, live: [wiped] })).toMatch(/pulsar-is-stopped.*lose-pulsar-messages/s)
+  })
+
   test("Pulsar's ledgers 1000 and 1001 differ", () => {
     const withLedger = (low: number) =>
       change(empty, { '/loadbalance': '', '/managed-ledgers/t/n/persistent/x': Buffer.from([10, 3, 8, low, 7]) })
