@@ -40,6 +40,8 @@ interface RunbookTraits {
   readonly isAlwaysNodeByNode?: true
   /** On DC/OS, it asks all the way whether the cluster is still healthy. */
   readonly hasRolloutGates?: true
+  /** It stops the members of an ensemble, one after the other. */
+  readonly restartsMembers?: true
   /** The runbook may repair an unhealthy node, so that node need not be healthy first. */
   readonly repairsNodes?: true
   /** It goes node by node, but without the cluster file's limits, zones and hooks. */
@@ -145,15 +147,27 @@ const runbooks = {
       again: shell`dcosctl upgrade finish`,
     },
   },
-  'upgrade-ensemble': { failure: 'pauses', endsOutage: true, hasRollback: true },
+  'upgrade-ensemble': { failure: 'pauses', restartsMembers: true, endsOutage: true, hasRollback: true },
   'roll-back-ensemble': { failure: 'pauses', endsOutage: true },
   'check-members': {
     failure: { message: 'The ensemble is not healthy', state: 'Nothing was changed.', again: shell`dcosctl status` },
   },
 
-  'restart-members': { failure: 'pauses', endsOutage: true },
-  'configure-members': { failure: 'pauses', runNoun: 'change of settings', endsOutage: true, changesSettings: true },
-  'change-membership': { failure: 'pauses', runNoun: 'change of members', endsOutage: true, changesMembers: true },
+  'restart-members': { failure: 'pauses', restartsMembers: true, endsOutage: true },
+  'configure-members': {
+    failure: 'pauses',
+    restartsMembers: true,
+    runNoun: 'change of settings',
+    endsOutage: true,
+    changesSettings: true,
+  },
+  'change-membership': {
+    failure: 'pauses',
+    restartsMembers: true,
+    runNoun: 'change of members',
+    endsOutage: true,
+    changesMembers: true,
+  },
   // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': {
     failure: 'pauses',

@@ -1,15 +1,21 @@
 // Makes the size that a finished restore, rollback or recovery has left the normal one, for all who share the store.
+
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
 import { errorMessage, OperationError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { wrapReportLine } from '../base/text/wrap.ts'
+import type { BatchClient } from '../clients/zookeeper/batch/client.ts'
+import { opCodes } from '../clients/zookeeper/batch/protocol.ts'
+import { readCzxid } from '../clients/zookeeper/batch/stat.ts'
 import { getChroot } from '../cluster/config/connect.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getContextForStore, listStoreNames, withStoreTimeLimit } from '../cluster/context/stores.ts'
 import { measureLivePart } from '../cluster/discovery/live-sizes.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
+import { withBatchClient } from '../cluster/discovery/zookeeper-batch-client.ts'
 import type { RunState } from '../engine/state.ts'
+import { isAtOrBelow, pathToByteString } from '../formats/zookeeper/znode-path.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { leavesSomeOf, listRestoredParts } from '../operations/restore/restored-parts.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
@@ -17,14 +23,14 @@ import { listSteps } from '../plan/types.ts'
 import {
   type CountedPart,
   countedParts,
-  findLoss,
   formatLoss,
   lossRiskName,
   type NormalSize,
   shrinkLimit,
 } from '../store/loss.ts'
-import { findNormalSizes } from '../store/normal-size.ts'
+import { findNormalSizes, type NormalSizes } from '../store/normal-size.ts'
 import { writeNormalSizeRecord } from '../store/normal-size-record.ts'
+import { findSizeAfterRestore } from '../store/restored-size.ts'
 
 type Print = (text: string) => void
 
@@ -67,7 +73,7 @@ function countDeletedByPartialRestore(plan: RunState['plan'], part: CountedPart)
   return losses.reduce((sum, { count = 0, newestCzxid }) => sum + (newestCzxid === undefined ? 0 : count), 0)
 }
 
-/** Writes only if there is a loss to end: one in the newest backup, or one that the restore has made. */
+/** Writes only if there is a copy to note, or a loss to end: one in the newest backup, or one that the restore has made. */
 async function recordInStore(
   ctx: ClusterContext,
   { run, plan }: Pick<RunState, 'run' | 'plan'>,
@@ -75,34 +81,66 @@ async function recordInStore(
   print: Print,
 ): Promise<void> {
   const catalog = await getBackupCatalog(ctx)
-  const { newest, sizes, openLosses, otherZnodes } = await findNormalSizes(catalog, getChroot(ctx.file))
+  const before = await findNormalSizes(catalog, getChroot(ctx.file))
+  const entry = before.newest === undefined ? undefined : await catalog.get(before.newest)
+  if (entry?.kind !== 'whole') return
+
+  const newCopies = await findNewCopies(ctx, plan, before)
+  const lately = { ...before, copies: [...before.copies, ...newCopies.map(path => ({ path }))] }
+  const limitPercent = ctx.file.checks.limits[shrinkLimit.id] ?? shrinkLimit.usual
   const changed: { [P in CountedPart]?: NormalSize } = {}
   const notes: string[] = []
   for (const part of parts) {
-    const normal = sizes[part]
+    const normal = before.sizes[part]
     if (!normal) continue
     // A scheduler may still be stopped. Then the next backup sets its size.
-    const live = await measureLivePart(ctx, part, normal, otherZnodes).catch(() => undefined)
-    const limit = ctx.file.checks.limits[shrinkLimit.id]
-    const loss = live && findLoss(part, live, normal, limit)
-    // Who restores the most urgent path first has not accepted the loss of the others.
-    const deleted = countDeletedByPartialRestore(plan, part)
-    const wasLostBefore = loss && findLoss(part, { ...live, atMost: live.atMost + (deleted ?? 0) }, normal, limit)
-    if (deleted !== undefined && (!live || wasLostBefore || (live.isInDoubt && deleted === 0))) continue
-    const { atLeast = 0, atMost = 0, zxid } = live ?? {}
-    const { zxid: _, topLevel: _before, ...withoutZxid } = normal
-    // New servers may count from a lower zxid, which must not look like a loss.
-    const base = { ...withoutZxid, ...(zxid && { zxid }), ...(live?.topLevel && { topLevel: live.topLevel }) }
-    if (!live || loss || live.isInDoubt) changed[part] = { ...base, atLeast, atMost, isAfterRestore: true }
-    else if (openLosses.some(open => open.part === part)) changed[part] = base
-    if (loss) notes.push(`From now on, this counts as normal: ${formatLoss(loss)}.`)
+    const live = await measureLivePart(ctx, part, normal, lately).catch(() => undefined)
+    const openLoss = before.openLosses.find(open => open.part === part)
+    const restore = { path: getWrittenPath(plan), deleted: countDeletedByPartialRestore(plan, part) }
+    const outcome = findSizeAfterRestore({ part, normal, live, openLoss, limitPercent }, restore)
+    if (outcome) changed[part] = outcome.size
+    if (outcome?.loss) notes.push(`From now on, this counts as normal: ${formatLoss(outcome.loss)}.`)
   }
-  const entry = newest === undefined ? undefined : await catalog.get(newest)
-  if (entry?.kind !== 'whole' || Object.keys(changed).length === 0) return
+  if (Object.keys(changed).length + newCopies.length === 0) return
+
   await ensureSigningKey(ctx, print)
   const key = await ctx.signing.ownOrNewKey()
   if (key.kind !== 'usable') throw new OperationError(`${key.path} can't be used`)
-  const record = { backup: entry.backup, run, sizes: { ...entry.sizesAfterRestore, ...changed } }
+  const { sizes, copies = [] } = entry.afterRestore ?? {}
+  const record = { backup: entry.backup, run, sizes: { ...sizes, ...changed }, copies: [...copies, ...newCopies] }
   await writeNormalSizeRecord(await ctx.store(), ctx.file.cluster, record, key.key)
   for (const note of notes) print(wrapReportLine(note).join('\n'))
+}
+
+function getRestoredPath({ madeFrom }: RunState['plan']): string {
+  const scope = madeFrom?.command === 'restore' ? parseOnlyFlag(madeFrom.only) : undefined
+  return scope?.kind === 'path' ? scope.path : '/'
+}
+
+const getIntoPath = ({ madeFrom }: RunState['plan']): string | undefined =>
+  (madeFrom?.command === 'restore' && madeFrom.into) || undefined
+
+const getWrittenPath = (plan: RunState['plan']): string => getIntoPath(plan) ?? getRestoredPath(plan)
+
+/** `--into` makes a copy, unless its path was there before, or it puts data back to where that was. */
+async function findNewCopies(
+  ctx: ClusterContext,
+  plan: RunState['plan'],
+  { sizes, copies }: NormalSizes,
+): Promise<readonly string[]> {
+  const into = getIntoPath(plan)
+  const { census, zxid = '0x0' } = sizes.znodes ?? {}
+  if (into === undefined || copies.some(({ path }) => isAtOrBelow(getRestoredPath(plan), path))) return []
+  if (copies.some(({ path }) => path === into)) return [into]
+
+  const known = (census?.units ?? []).flatMap(({ path, bulk = path, essentials = [] }) => [bulk, ...essentials])
+  if (known.some(path => isAtOrBelow(path, into))) return []
+
+  const readStat = (client: BatchClient) =>
+    client.call(opCodes.exists, `look for ${into}`, writer => writer.string(pathToByteString(into)).boolean(false))
+  const czxid = await withBatchClient(ctx, async client => {
+    const { bytes, pos, end } = await readStat(client)
+    return readCzxid(bytes.subarray(pos, end))
+  }).catch(() => undefined)
+  return czxid !== undefined && czxid > BigInt(zxid) ? [into] : []
 }

@@ -41,7 +41,7 @@ export type BackupMetadata = Pick<
 > &
   LossFields
 
-export type LossFields = Pick<Manifest, 'losses' | 'lossAccepted' | 'notCompared'>
+export type LossFields = Pick<Manifest, 'census' | 'peaks' | 'doubts' | 'losses' | 'lossAccepted' | 'notCompared'>
 
 export interface BackupWriter {
   /**
@@ -111,6 +111,9 @@ export function createBackupWriter({
         host,
         way: backupMethod,
         absent,
+        census,
+        peaks,
+        doubts,
         losses,
         lossAccepted,
         notCompared,
@@ -130,6 +133,9 @@ export function createBackupWriter({
         levels: { decoded: true, stored: shouldReadBack },
         objects: sortedObjects,
         absent: [...absent],
+        ...(census && { census }),
+        ...(peaks && { peaks }),
+        ...(doubts && { doubts }),
         ...(losses && { losses }),
         ...(lossAccepted && { lossAccepted }),
         ...(notCompared !== undefined && { notCompared }),

@@ -4,7 +4,7 @@ import { errorMessage } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
-import { type ByPart, findLoss, isOfOlderRelease, measureBackup, type NormalSize, type SharpLoss } from './loss.ts'
+import { findLoss, isOfOlderRelease, measureBackup, type SharpLoss } from './loss.ts'
 import {
   isBackupBeforeRestore,
   type Manifest,
@@ -12,7 +12,7 @@ import {
   maxManifestBytes,
   signatureFileName,
 } from './manifest.ts'
-import { readNormalSizeRecord } from './normal-size-record.ts'
+import { type RestoreEffects, readNormalSizeRecord } from './normal-size-record.ts'
 import {
   compareBackupsOldestFirst,
   type DatedBackup,
@@ -46,8 +46,8 @@ interface StoredEvidence
   readonly verified: VerificationRecordWithSignature | undefined
   /** The time at which a restore last read this backup. */
   readonly restoredAt: Date | undefined
-  /** The sizes that a restore has made normal since this backup. */
-  readonly sizesAfterRestore?: ByPart<NormalSize> | undefined
+  /** What restores have made normal since this backup. */
+  readonly afterRestore?: RestoreEffects | undefined
 }
 
 export type AssessedBackup = StoredEvidence & BackupAssessment
@@ -276,7 +276,7 @@ async function readEvidence(
     const { manifest } = manifestRead
     metadataCache.manifests.set(name, manifest)
     if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }
-    const [signatureStatus, verified, restoredAt, sizesAfterRestore] = await Promise.all([
+    const [signatureStatus, verified, restoredAt, afterRestore] = await Promise.all([
       sizeByObjectName.has(signatureFileName)
         ? (metadataCache.signatures.get(name) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
@@ -287,7 +287,7 @@ async function readEvidence(
     if (signatureStatus.by === 'trusted') metadataCache.signatures.set(name, signatureStatus)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
     const listingFields = { backup: name, written, sizes: sizeByObjectName, hasArchivedObjects }
-    const records = { verified, verification, restoredAt, sizesAfterRestore }
+    const records = { verified, verification, restoredAt, afterRestore }
     return { kind: 'whole', ...listingFields, manifest, signed: signatureStatus, ...records }
   } catch (error) {
     if (isObjectArchivedError(error)) return { kind: 'archived' }

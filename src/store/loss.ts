@@ -2,8 +2,11 @@
 
 import type { z } from 'zod'
 import { formatCount } from '../base/text/format.ts'
+import { applicationLayouts } from '../formats/zookeeper/applications.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
-import { countedPartSchema, type Manifest, type normalSizeSchema } from './manifest.ts'
+import { getTopLevelPath } from '../formats/zookeeper/znode-path.ts'
+import { type Census, maxListedUnits, smallestUnit, sumOf } from './census.ts'
+import type { Manifest } from './manifest.ts'
 import {
   emptyTreeText,
   findZookeeperContent,
@@ -12,6 +15,8 @@ import {
   isBackupOfEmptyTree,
   isBackupWithZnodes,
 } from './restorable.ts'
+import { countedPartSchema, type normalSizeSchema } from './sizes-schema.ts'
+import { findUnitLosses, formatUnitLoss, isMostGone } from './unit-loss.ts'
 
 /** The id of the check whose limit applies, and its default in percent, which is our own choice. */
 export const shrinkLimit = { id: 'backup-shrunk', usual: 50 }
@@ -26,22 +31,25 @@ export type SharpLoss = NonNullable<Manifest['losses']>[number]
 export type ByPart<T> = { readonly [P in CountedPart]?: T }
 
 /** Znodes count only if they belong to an application and outlive their session. Where that is unknown, the bounds differ. */
-export type PartSize = Pick<NormalSize, 'atLeast' | 'atMost' | 'zxid' | 'topLevel'>
+export type PartSize = Pick<NormalSize, 'atLeast' | 'atMost' | 'zxid' | 'topLevel'> & { readonly census?: Census }
 
-export const exactSize = (count: number): PartSize => ({ atLeast: count, atMost: count })
+export const exactSize = (count: number): Pick<PartSize, 'atLeast' | 'atMost'> => ({ atLeast: count, atMost: count })
 
 /** Fewer than these come and go. But to lose all is a loss, from `ofAll` on. */
-const smallestLoss = {
-  znodes: { ofMany: 10, ofAll: 1 },
+export const smallestLoss = {
+  znodes: { ofMany: smallestUnit, ofAll: 1 },
   apps: { ofMany: 5, ofAll: 2 },
   jobs: { ofMany: 5, ofAll: 2 },
 } as const
 
 /** A zxid only grows, even across a restore. So such a server has started empty, or from old files. */
-export const hasLowerZxid = (now: Pick<PartSize, 'zxid'>, before: PartSize): boolean =>
+export const hasLowerZxid = (now: Pick<PartSize, 'zxid'>, before: Pick<PartSize, 'zxid'>): boolean =>
   now.zxid !== undefined && before.zxid !== undefined && BigInt(now.zxid) < BigInt(before.zxid)
 
-/** Returns the loss, if it is certain: the most that there can be now is compared with the least that there was. */
+/**
+ * Returns the loss, if it is certain: the most that there can be now is compared with the least that there was. Znodes
+ * are judged by unit. A size without units, as older releases have recorded it, is one unit.
+ */
 export function findLoss(
   part: CountedPart,
   now: Omit<PartSize, 'atLeast'>,
@@ -51,13 +59,24 @@ export function findLoss(
 ): SharpLoss | undefined {
   const hasStartedAgain = hasLowerZxid(now, normal) && normal.atLeast > 0
   const [has, had] = [now.atMost, hasStartedAgain ? normal.atMost : normal.atLeast]
+  const loss = { part, has, had, normal }
   const { ofMany, ofAll } = smallestLoss[part]
-  const isMost = (had - has) * 100 > had * limitPercent && (had - has >= ofMany || hasStartedAgain || countsFew)
-  if (isMost || (has === 0 && had >= ofAll)) return { part, has, had, normal }
+  const isMost = isMostGone(has, had, limitPercent, hasStartedAgain || countsFew ? 1 : ofMany)
+  if (hasStartedAgain && (isMost || has === 0)) return loss
+
+  const units = now.census && normal.census && findUnitLosses(now.census, normal.census, limitPercent)
+  // What a server has lost by starting from old files is in none of its logs.
+  if (units?.[0]) return { ...loss, units: hasStartedAgain ? units.map(({ at: _, ...unit }) => unit) : units }
+  if (!units && isMost) return loss
+
+  const toStay = now.census && normal.census ? countToStay(normal.census) : had
+  if (has === 0 && toStay >= ofAll) return loss
   const isReplaced = now.topLevel && normal.topLevel?.[0] && !normal.topLevel.some(name => now.topLevel?.includes(name))
-  // In a queue, they all come and go.
-  return isReplaced && had > 0 && limitPercent < 100 ? { part, has, had, normal, isReplaced: true } : undefined
+  return isReplaced && toStay > 0 && limitPercent < 100 ? { ...loss, isReplaced: true } : undefined
 }
+
+const countToStay = ({ units, others }: Census): number =>
+  others.atLeast + sumOf(units, ({ atLeast, isCopy }) => (isCopy ? 0 : atLeast))
 
 export const findLosses = (now: ByPart<PartSize>, normal: ByPart<NormalSize>, limitPercent?: number): SharpLoss[] =>
   countedParts.flatMap(
@@ -68,13 +87,14 @@ export const findLosses = (now: ByPart<PartSize>, normal: ByPart<NormalSize>, li
 export const listUnacceptedLosses = ({ losses = [], lossAccepted }: Manifest): readonly SharpLoss[] =>
   lossAccepted ? [] : losses
 
-type WithObjects = Pick<Manifest, 'objects'>
+type WithObjects = Pick<Manifest, 'objects' | 'census'>
 
 /** Returns the size of each part that a backup has counted. */
-export function measureBackup(backup: WithObjects): ByPart<PartSize> {
-  const sizes: { [P in CountedPart]?: PartSize } = {}
+export function measureBackup(backup: WithObjects): ByPart<Omit<NormalSize, 'backup'>> {
+  const sizes: { [P in CountedPart]?: Omit<NormalSize, 'backup'> } = {}
   const [tree, zxid] = [measureTree(backup), getBackupZxid(backup)]
-  if (tree) sizes.znodes = { ...tree, ...(zxid !== undefined && { zxid: formatHex(zxid) }) }
+  const { census } = backup
+  if (tree) sizes.znodes = { ...tree, ...(zxid !== undefined && { zxid: formatHex(zxid) }), ...(census && { census }) }
   for (const { content } of backup.objects) {
     if (content.kind === 'marathon-groups' && content.apps !== undefined) sizes.apps = exactSize(content.apps)
     if (content.kind === 'metronome-jobs' && content.jobs !== undefined) sizes.jobs = exactSize(content.jobs)
@@ -85,7 +105,7 @@ export function measureBackup(backup: WithObjects): ByPart<PartSize> {
 /** The root, `/zookeeper` and its children. */
 const builtInZnodes = 4
 
-function measureTree(backup: WithObjects): PartSize | undefined {
+function measureTree(backup: WithObjects): Pick<PartSize, 'atLeast' | 'atMost' | 'topLevel'> | undefined {
   const content = findZookeeperContent(backup)
   if (!content) return undefined
   const { lastingZnodes, expiringZnodes = 0, topLevelZnodes, topLevel } = content
@@ -123,12 +143,12 @@ export const isOfOlderRelease = (backup: WithObjects): boolean =>
  */
 export function findPossibleLosses(later: Manifest, earlier: Manifest, limitPercent?: number): readonly SharpLoss[] {
   const goesByTotals = isOfOlderRelease(later) || isOfOlderRelease(earlier)
-  const measure = (manifest: Manifest): ByPart<PartSize> => {
+  const measure = (manifest: Manifest): ReturnType<typeof measureBackup> => {
     const { znodes, ...others } = measureBackup(manifest)
     if (!znodes || !goesByTotals || znodes.atMost === 0) return { ...others, ...(znodes && { znodes }) }
     return { ...others, znodes: { ...znodes, ...exactSize(countAllZnodes(manifest) ?? znodes.atMost) } }
   }
-  const [now, before] = [measure(later), measure(earlier)]
+  const [now, before] = [withWhatIsUnknown(measure(later), earlier), measure(earlier)]
   return countedParts.flatMap(part => {
     const normal = before[part] && { ...before[part], backup: earlier.backup }
     const countsFew = part === 'apps' || (part === 'znodes' && goesByTotals)
@@ -136,13 +156,39 @@ export function findPossibleLosses(later: Manifest, earlier: Manifest, limitPerc
   })
 }
 
+/** A manifest does not say which services were uninstalled since an earlier one, and may not list all units. */
+function withWhatIsUnknown(sizes: ByPart<PartSize>, earlier: Manifest): ByPart<PartSize> {
+  const { znodes } = sizes
+  if (!znodes?.census || !earlier.census) return sizes
+
+  const { census } = znodes
+  const uninstalled = earlier.census.units.flatMap(unit =>
+    unit.application === applicationLayouts.sdk.id ? unit.path : [],
+  )
+  const isUnlisted = (path: string) => !census.units.some(unit => getTopLevelPath(unit.path) === path)
+  const uncounted = census.units.length >= maxListedUnits && { atMost: 0, has: isUnlisted }
+  return { ...sizes, znodes: { ...znodes, census: { ...census, uninstalled, ...(uncounted && { uncounted }) } } }
+}
+
 export const isEmptiedTree = ({ part, has }: SharpLoss): boolean => part === 'znodes' && has === 0
 
 const nameBackup = ({ backup, store }: NormalSize): string => `${backup}${store ? ` in store ${store}` : ''}`
 
-/** Returns words such as `100 znodes, down from 1000 in NAME`. */
-export const formatLoss = ({ part, has, had, normal, isReplaced }: SharpLoss): string =>
-  `${isReplaced ? 'none of the top-level znodes that there were' : `${formatCount(has, part.slice(0, -1))}, down from ${had}`} ${normal.isAfterRestore ? 'after the last restore' : `in ${nameBackup(normal)}`}`
+const maxNamedUnits = 3
+
+function formatSizes({ part, has, had, isReplaced, units = [] }: SharpLoss): string {
+  if (isReplaced) return 'none of the top-level znodes that there were'
+  if (units.length === 0 || has === 0) return `${formatCount(has, part.slice(0, -1))}, down from ${had}`
+  return units.slice(0, maxNamedUnits).map(formatUnitLoss).join(', and ')
+}
+
+/** Returns words such as `100 znodes in /app, down from 1000 in NAME`. */
+export function formatLoss(loss: SharpLoss): string {
+  const { normal, has, units = [] } = loss
+  const unnamed = has === 0 ? 0 : units.length - maxNamedUnits
+  const more = unnamed > 0 ? `, and losses in ${formatCount(unnamed, 'more place')}` : ''
+  return `${formatSizes(loss)} ${normal.isAfterRestore ? 'after the last restore' : `in ${nameBackup(normal)}`}${more}`
+}
 
 /** Returns what a backup holds, as the rest of a sentence about it. */
 export const describeLosses = (losses: readonly SharpLoss[]): string =>

@@ -7,6 +7,15 @@ import { sortJsonKeys } from '../base/same-json.ts'
 import { sha256Hex } from './bytes.ts'
 import { type ObjectContent, type ObjectContentOfKind, objectContentSchema } from './content.ts'
 import { migrateManifest } from './migrate-manifest.ts'
+import {
+  backupIdSchema,
+  censusSchema,
+  countedPartSchema,
+  doubtSchema,
+  manifestLineSchema,
+  peakSchema,
+  sharpLossSchema,
+} from './sizes-schema.ts'
 
 /** The size limit for a manifest. A real one has 10 KB with three masters, and 15 KB with nine. */
 export const maxManifestBytes = 1024 * 1024
@@ -22,9 +31,6 @@ const digestSchema = z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in low
 const sizeSchema = z.int().min(0)
 const timestampSchema = z.iso.datetime()
 
-/** The schema of a backup id, which is the time and a random suffix: `2026-11-20T020000Z-7f3a`. */
-const backupIdSchema = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}(-before)?$/, 'is not a backup id')
-
 /** Up to 0.9, a folder with such a name is no backup: those releases neither take it for `latest` nor prune it. */
 export const getNameOfBackupBeforeRestore = (run: string): string => `${run}-before`
 /** It goes by the name, so that it holds also for a backup whose manifest can't be read. */
@@ -36,12 +42,6 @@ export const storedObjectNameSchema = z
   .max(400)
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._@+=-]*(\/[A-Za-z0-9_][A-Za-z0-9._@+=-]*)*$/, 'is not a name of an object')
   .refine(objectName => !reservedNames.includes(objectName), 'is kept for the backup itself')
-
-/**
- * The schema of a one-line text. Such text is printed before the signature is checked, so it must not be able to fake
- * lines of our output.
- */
-const singleLineSchema = z.string().regex(/^[^\r\n]+$/, 'is not one line')
 
 /**
  * How far an object was verified when it was written. `decoded`: its content was readable. `stored`: its bytes were
@@ -59,62 +59,39 @@ const backupObjectSchema = z.object({
   content: objectContentSchema,
 })
 
-export const countedPartSchema = z.enum(['znodes', 'apps', 'jobs'])
-
-/** What a part is compared with: its size in the last backup in which it was not suspect. */
-export const normalSizeSchema = z.object({
-  backup: backupIdSchema,
-  /** The store that has this backup, if it is another one. */
-  store: singleLineSchema.exactOptional(),
-  /** Set if the size was measured after a restore, and is not that of the backup. */
-  isAfterRestore: z.literal(true).exactOptional(),
-  atLeast: sizeSchema,
-  atMost: sizeSchema,
-  /** The hashes of the applications' top-level znodes. */
-  topLevel: z.array(z.string()).exactOptional(),
-  zxid: z
-    .string()
-    .regex(/^0x[0-9a-f]{1,16}$/)
-    .exactOptional(),
-})
-
-const lossSchema = z.object({
-  part: countedPartSchema,
-  has: sizeSchema,
-  had: sizeSchema,
-  normal: normalSizeSchema,
-  /** Set if only the top-level znodes show it: none of the earlier ones is left. */
-  isReplaced: z.literal(true).exactOptional(),
-})
-
 /** Fields of later releases are ignored. A change of meaning raises `version`. */
 const manifestSchema = z.object({
   format: z.literal('dcosctl-backup'),
   version: z.literal(1),
   backup: backupIdSchema,
-  cluster: z.object({ name: singleLineSchema, id: singleLineSchema }),
-  dcosctl: singleLineSchema,
+  cluster: z.object({ name: manifestLineSchema, id: manifestLineSchema }),
+  dcosctl: manifestLineSchema,
   started: timestampSchema,
   finished: timestampSchema,
   /** The host on which dcosctl ran. */
-  host: singleLineSchema,
+  host: manifestLineSchema,
   way: z.enum(['files', 'stopped', 'api']),
   encryption: z.enum(['none', 'age']),
   levels: z.object({ decoded: z.literal(true), stored: z.boolean() }),
   objects: z.array(backupObjectSchema).min(1),
   /** What is missing in this backup, and why. A `kind` that this release does not know counts as a failure. */
   absent: z.array(z.object({ what: z.string().min(1), why: z.string().min(1), kind: z.string().exactOptional() })),
+  /** Missing up to 0.10. */
+  census: censusSchema.exactOptional(),
+  peaks: z.array(peakSchema).exactOptional(),
+  /** What had shrunk by much within a week. It makes the backup doubtful, which is still good. */
+  doubts: z.array(doubtSchema).exactOptional(),
   /** The parts that had shrunk sharply when the backup was taken. They make it suspect, unless `lossAccepted` is set. */
-  losses: z.array(lossSchema).max(countedPartSchema.options.length).exactOptional(),
-  lossAccepted: z.object({ by: singleLineSchema, reason: singleLineSchema }).exactOptional(),
+  losses: z.array(sharpLossSchema).max(countedPartSchema.options.length).exactOptional(),
+  lossAccepted: z.object({ by: manifestLineSchema, reason: manifestLineSchema }).exactOptional(),
   /** Why it could not be compared with earlier backups. Then later ones are not compared with it. */
-  notCompared: singleLineSchema.exactOptional(),
+  notCompared: manifestLineSchema.exactOptional(),
   /** Set if a restore has begun with it. It then holds only what that restore could change. */
   beforeRestore: z
     .object({
-      run: singleLineSchema,
+      run: manifestLineSchema,
       /** The `--only` that goes back, unless the restore has set the old data aside. */
-      only: singleLineSchema.exactOptional(),
+      only: manifestLineSchema.exactOptional(),
       /** Set if the restore had `--keep-volumes`. */
       keepsVolumes: z.literal(true).exactOptional(),
     })

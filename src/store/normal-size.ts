@@ -1,5 +1,8 @@
 // Finds the sizes that are normal for a cluster, and the losses that nobody has accepted yet.
+
 import type { AssessedBackup, BackupCatalog } from './catalog.ts'
+import { type Copy, listCopies } from './census.ts'
+import type { Peak, SizeDoubt } from './doubts.ts'
 import {
   type ByPart,
   type CountedPart,
@@ -18,6 +21,11 @@ export interface NormalSizes {
   readonly sizes: ByPart<NormalSize>
   /** What the newest backups lack, unless a person or a restore has ended that. */
   readonly openLosses: readonly (SharpLoss & { readonly backup: string })[]
+  /** The larger sizes of the last week. */
+  readonly peaks: readonly Peak[]
+  /** What makes the newest backups doubtful. */
+  readonly doubts: readonly (SizeDoubt & { readonly foundIn: string })[]
+  readonly copies: readonly Copy[]
   /** How many znodes of sessions and of ZooKeeper itself the newest backup has counted. */
   readonly otherZnodes?: number
 }
@@ -50,18 +58,40 @@ const hasSay = ({ manifest, signed, misdated }: AssessedBackup, chroot: string):
 function combine(newestFirst: readonly AssessedBackup[]): NormalSizes {
   const sizes: { [P in CountedPart]?: NormalSize } = {}
   const openLosses: NormalSizes['openLosses'][number][] = []
+  const [peaks, doubts]: [Peak[], NormalSizes['doubts'][number][]] = [[], []]
   let otherZnodes: number | undefined
-  for (const { backup, manifest, losses, sizesAfterRestore } of newestFirst) {
+  for (const { backup, manifest, losses, afterRestore } of newestFirst) {
     const measured = measureBackup(manifest)
     const total = countAllZnodes(manifest)
     if (total !== undefined && measured.znodes) otherZnodes ??= Math.max(0, total - measured.znodes.atMost)
+
     for (const part of countedParts.filter(candidate => !sizes[candidate])) {
-      const loss = sizesAfterRestore?.[part] ? undefined : losses.find(candidate => candidate.part === part)
-      const size = sizesAfterRestore?.[part] ?? loss?.normal ?? (measured[part] && { ...measured[part], backup })
-      if (size) sizes[part] = size
+      const restored = afterRestore?.sizes[part]
+      const loss = restored ? undefined : losses.find(candidate => candidate.part === part)
+      const size = restored ?? loss?.normal ?? (measured[part] && { ...measured[part], backup })
+      if (!size) continue
+      sizes[part] = size
       if (loss) openLosses.push({ ...loss, backup })
+      if (restored) continue
+      peaks.push(...(manifest.peaks ?? []).filter(peak => peak.part === part))
+      doubts.push(
+        ...(manifest.doubts ?? []).flatMap(doubt => (doubt.part === part ? { ...doubt, foundIn: backup } : [])),
+      )
     }
   }
-  const newest = newestFirst[0]?.backup
-  return { ...(newest && { newest }), sizes, openLosses, ...(otherZnodes !== undefined && { otherZnodes }) }
+
+  const [newest] = newestFirst
+  const copies = [
+    ...(newest?.afterRestore?.copies ?? []).map(path => ({ path })),
+    ...listCopies(newest?.manifest.census),
+  ]
+  return {
+    ...(newest && { newest: newest.backup }),
+    sizes,
+    openLosses,
+    peaks,
+    doubts,
+    copies: [...Map.groupBy(copies, ({ path }) => path).values()].flatMap(([latest]) => latest ?? []),
+    ...(otherZnodes !== undefined && { otherZnodes }),
+  }
 }

@@ -46,6 +46,7 @@ import {
   reservingRequest,
 } from '../lab/services/mesos-reservations.ts'
 import { answerElectionScript } from './fake-election.ts'
+import { answerSession } from './fake-session.ts'
 import { answerProbes, type FakeStart, fakeStart, listTasks, printUnits } from './fake-start.ts'
 import { FakeSteps } from './fake-steps.ts'
 import type { FakeCluster, FakeTask } from './fake-world.ts'
@@ -100,6 +101,8 @@ export interface FakeNode {
   noteByFile?: Record<string, string>
   /** What its script about elections prints after the lines of a healthy node. */
   electionSays: readonly string[]
+  /** If set, its ZooKeeper opens sessions, in which the children of these znodes and of their parents can be listed. */
+  listZnodes?: (() => readonly string[]) | undefined
   /** What other nodes get at these ports, in bash's words. dcosctl's tunnels start on the node, and get through. */
   blockedPorts: Readonly<Record<number, string>>
   /** Ports on which it should listen for other nodes, and does not. */
@@ -379,6 +382,7 @@ function zookeeperLine(node: FakeNode, port: number, timeoutMs: number): Duplex 
       const { zookeeper } = node
       done()
       if (zookeeper === 'frozen') return
+      if (node.listZnodes && word.length > 4) return void line.push(answerSession(word, node.listZnodes()))
       if (zookeeper !== 'silent') line.push(word.toString() === 'mntr' ? mntr(node) : srvr(node))
       line.push(null)
     },

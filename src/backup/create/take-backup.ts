@@ -4,8 +4,7 @@
 import { hostname } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
-import { errorMessage, OperationError, truncateMessage } from '../../base/errors.ts'
-import { withoutLineBreaks } from '../../base/line-breaks.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import { ScriptFailedError } from '../../clients/ssh/errors.ts'
@@ -15,27 +14,30 @@ import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { rememberIncomplete } from '../../cluster/discovery/incomplete-members.ts'
-import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
+import type { LastingZnodeTracker } from '../../formats/zookeeper/lasting-znodes.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
-import { type BackupWriter, createBackupWriter, type LossFields } from '../../store/backup-writer.ts'
+import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
+import { describeDoubts, listNewDoubts } from '../../store/doubts.ts'
 import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
-import { describeLosses, findLosses, measureBackup, shrinkLimit } from '../../store/loss.ts'
+import { describeLosses } from '../../store/loss.ts'
 import { type BackupObject, hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
-import { type Store, StoreError } from '../../store/store.ts'
+import { StoreError } from '../../store/store.ts'
 import { listIncompleteSources, NoCompleteFilesError } from '../objects/choose-zookeeper-member.ts'
+import type { ObjectSource } from '../objects/object-source.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { describeReplicatedLogProblems, listObjectWarnings } from '../read/restorable-text.ts'
+import { beginComparison } from './compare-sizes.ts'
 
 export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
@@ -86,8 +88,12 @@ export async function takeBackup(
     let totalBytes = 0
     const copiedObjects: BackupObject[] = []
     const omittedComponents = [...absent]
+    let tree: LastingZnodeTracker | undefined
+    const onCopied = (source: ObjectSource) => {
+      tree = source.lastingZnodes?.() ?? tree
+    }
     const copy = (object: PlannedBackupObject) =>
-      copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack })
+      copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack, onCopied })
     const copyOrReadThroughApi = (object: PlannedBackupObject) =>
       copy(object).catch((error: unknown) => {
         const incomplete = object.what === 'zookeeper-files' ? listIncompleteSources(ctx) : []
@@ -118,9 +124,11 @@ export async function takeBackup(
       const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs') ? describeReplicatedLogProblems(copied) : []
       for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
     }
-    const verdict = (await compare?.(copiedObjects, lossAccepted)) ?? {}
+    const verdict = (await compare?.(copiedObjects, tree, lossAccepted)) ?? {}
     // `dcosctl backup` fails for it afterwards. Another run goes on.
     if (verdict.losses && !mayLack) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
+    const doubts = mayLack ? [] : listNewDoubts(verdict)
+    if (doubts.length > 0) log(`Backup ${run} is doubtful: it ${describeDoubts(doubts)}.`, 'warning')
     signal.throwIfAborted()
     const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
     await backupWriter.commit({
@@ -142,21 +150,6 @@ export async function takeBackup(
     throw await discardAfterError(backupWriter, error)
   } finally {
     if (!signal.aborted) await rememberIncomplete(ctx, listIncompleteSources(ctx)).catch(() => {})
-  }
-}
-
-/** Reads the normal sizes while the objects are copied. The result compares the new objects with them. */
-function beginComparison(ctx: ClusterContext, store: Store, now: Date) {
-  const findNormal = async () => {
-    const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now, goesOnIfUnreadable: true })
-    return findNormalSizesInStores(ctx, catalog)
-  }
-  const normalOrReason = findNormal().catch(error => truncateMessage(withoutLineBreaks(errorMessage(error))))
-  return async (objects: BackupObject[], lossAccepted: LossFields['lossAccepted']): Promise<LossFields> => {
-    const normal = await normalOrReason
-    if (typeof normal === 'string') return lossAccepted ? { lossAccepted } : { notCompared: normal }
-    const losses = findLosses(measureBackup({ objects }), normal.sizes, ctx.file.checks.limits[shrinkLimit.id])
-    return { ...(losses.length > 0 && { losses }), ...(lossAccepted && { lossAccepted }) }
   }
 }
 
@@ -203,6 +196,11 @@ const maxAttempts = 3
 /** If a program hangs on one node, the next node is tried only within this time after the copy started. */
 const retryHungWithinMs = 100_000
 
+interface CopyOptions extends Pick<StepContext, 'run' | 'signal' | 'log'> {
+  readonly mayLack: boolean
+  onCopied?(source: ObjectSource): void
+}
+
 /**
  * Copies one object into the backup. Retries rotate through the sources, so a source that restarts gets another chance.
  * If a master stays unreachable, its files are left out, because the rest is still useful. With `mayLack`, any other
@@ -213,7 +211,7 @@ export async function copyBackupObject(
   ctx: ClusterContext,
   writer: BackupWriter,
   object: PlannedBackupObject,
-  { run, signal, log, mayLack }: Pick<StepContext, 'run' | 'signal' | 'log'> & { readonly mayLack: boolean },
+  { run, signal, log, mayLack, onCopied }: CopyOptions,
 ): Promise<BackupObject | ComponentAbsentFromBackup> {
   const { cluster: retryTiming } = getGateTimeouts(ctx.file)
   const sources = [object.from, ...(object.orElse ?? [])]
@@ -232,7 +230,9 @@ export async function copyBackupObject(
       isSourceOpen = true
       sourcesDownAtMs = undefined
       const name = getObjectName(object, source.sourceNode ?? sourceToTry)
-      return await writer.object(name, source.plain, source.content)
+      const copied = await writer.object(name, source.plain, source.content)
+      onCopied?.(source)
+      return copied
     } catch (error) {
       if (signal.aborted || error instanceof StoreError || error instanceof NoCompleteFilesError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {

@@ -1,11 +1,10 @@
 // Finds, for each top-level znode, the path at which most of its deleted znodes have gone.
 
-import { getParentZnodePath, listAncestors } from '../../formats/zookeeper/znode-path.ts'
+import { isInQueue } from '../../formats/zookeeper/parent-table.ts'
+import { getParentZnodePath, getTopLevelPath, listAncestors } from '../../formats/zookeeper/znode-path.ts'
 
 /** More deleted subtrees than this are those of a queue, and change no result. */
 const maxRoots = 100_000
-
-const getTopLevelPath = (path: string): string => path.split('/', 2).join('/')
 
 function findLargest(countByPath: ReadonlyMap<string, number>): readonly [path: string, count: number] {
   return [...countByPath].reduce((largest, entry) => (entry[1] > largest[1] ? entry : largest))
@@ -29,8 +28,9 @@ export class DeletedSubtrees {
   /** The deleted znodes whose parents are still there, each with the size of its subtree. */
   readonly #countByRoot = new Map<string, number>()
 
-  /** Takes the deleted znodes, parents first. */
+  /** Takes the deleted znodes, parents first. The entries of a queue are meant to go. */
   add(path: string): void {
+    if (isInQueue(path)) return
     const root = listAncestors(path).find(ancestor => this.#countByRoot.has(ancestor)) ?? path
     if (root === path && this.#countByRoot.size === maxRoots) return
     this.#countByRoot.set(root, (this.#countByRoot.get(root) ?? 0) + 1)

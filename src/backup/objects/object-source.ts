@@ -3,6 +3,7 @@
 import { PassThrough } from 'node:stream'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { writeAndWait } from '../../formats/write-to-stream.ts'
+import type { LastingZnodeTracker } from '../../formats/zookeeper/lasting-znodes.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContent } from '../../store/content.ts'
@@ -14,6 +15,8 @@ export interface ObjectSource {
   readonly plain: AsyncIterable<Uint8Array>
   /** Returns the object's description for the manifest, with any `warnings`. Call this after `plain` has ended. */
   content(): ObjectContent
+  /** Set for ZooKeeper's tree. Call this after `plain` has ended. */
+  lastingZnodes?(): LastingZnodeTracker
 }
 
 /** Opens the source of a backup object. `runId` identifies the copies that this run made on nodes. */

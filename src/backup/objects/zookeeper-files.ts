@@ -196,8 +196,9 @@ function toObjectSource(
   { from, marks: disagreementFields }: ZookeeperMemberToCopyFrom,
   decode: (copy: AsyncIterable<Uint8Array>) => Promise<DecodedCopy>,
 ): ObjectSource {
-  const { stream, result: getContent } = decodeWhileCopying(tar, async copy => {
-    const { summary, ...serverFacts } = await decode(copy)
+  const { stream, result } = decodeWhileCopying(tar, decode)
+  const getContent = () => {
+    const { summary, ...serverFacts } = result()
     return {
       kind: 'zookeeper-files' as const,
       from,
@@ -210,11 +211,11 @@ function toObjectSource(
       notes: summary.notes.map(note => formatDamageNotes([note])),
       largestZnode: largestZnodeToManifestField(summary.largestZnode),
       longestChildList: childListToManifestField(summary.longestChildList),
-      ...summary.counts,
+      ...summary.lastingZnodes.counts,
       ...disagreementFields,
     }
-  })
-  return { sourceNode: from, plain: stream, content: getContent }
+  }
+  return { sourceNode: from, plain: stream, content: getContent, lastingZnodes: () => result().summary.lastingZnodes }
 }
 
 const commitTimeoutSeconds = 10

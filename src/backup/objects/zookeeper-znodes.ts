@@ -23,6 +23,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObj
   return {
     sourceNode: from,
     plain: dump.bytes(),
+    lastingZnodes: () => dump.lastingZnodes,
     content: () => ({
       kind: 'zookeeper-znodes',
       from,
@@ -32,7 +33,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObj
       ephemerals,
       largestZnode: largestZnodeToManifestField(largest),
       longestChildList: childListToManifestField(dump.longestChildList),
-      ...dump.counts,
+      ...dump.lastingZnodes.counts,
       method,
       ...consistencyFields(consistency),
       ...disagreementFields,

@@ -1,7 +1,9 @@
 // Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
+
 import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import { getRestoreVerdict, isSuspect, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
+import { daysKeptAfterDoubt, listNewDoubts } from '../../store/doubts.ts'
 import { getComponentsThatFailedToCopy, lacksMasterFiles } from '../../store/gaps.ts'
 import { type CountedPart, countedParts, findPossibleLosses, isEmptiedTree, measureBackup } from '../../store/loss.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
@@ -97,6 +99,31 @@ function withNewestState(backupsNewestFirst: readonly AssessedBackup[]): Protect
     reason: "has ZooKeeper's highest zxid",
     candidates: backupsNewestFirst.toSorted((a, b) => Number(getZxid(b) - getZxid(a))),
   }
+}
+
+interface DoubtRestorePoint extends ProtectedRestorePoint {
+  /** Only its manifest tells of the doubt, so it must be kept just as long. */
+  readonly doubtfulBackup: string
+}
+
+/**
+ * Protects the last backup before each doubtful one, and the oldest that is left since the size that it lacks.
+ * @param goodBackups oldest first
+ */
+export function findDoubtRestorePoints(
+  goodBackups: readonly AssessedBackup[],
+  now: Date,
+): readonly DoubtRestorePoint[] {
+  return goodBackups.flatMap(({ backup: doubtfulBackup, manifest, takenAt }, index) => {
+    const doubts = listNewDoubts(manifest)
+    const keepUntil = new Date(takenAt.getTime() + daysKeptAfterDoubt * 86_400_000)
+    if (doubts.length === 0 || keepUntil <= now) return []
+
+    const earlier = goodBackups.slice(0, index)
+    const sincePeaks = doubts.map(peak => earlier.filter(({ backup }) => backup >= peak.backup))
+    const reason = `from before ${doubtfulBackup}, which is doubtful: kept until ${keepUntil.toISOString().slice(0, 10)}`
+    return [...sincePeaks, earlier.toReversed()].map(candidates => ({ reason, candidates, doubtfulBackup }))
+  })
 }
 
 const daysKeptAfterUpgrade = 30

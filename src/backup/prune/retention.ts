@@ -8,7 +8,12 @@ import { isBackupBeforeRestore } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, type DatedBackup, maxClockSkewMs } from '../../store/order.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
-import { findProtectedRestorePoints, findUpgradeRestorePoints, type ProtectedRestorePoint } from './restore-points.ts'
+import {
+  findDoubtRestorePoints,
+  findProtectedRestorePoints,
+  findUpgradeRestorePoints,
+  type ProtectedRestorePoint,
+} from './restore-points.ts'
 
 export interface PruneRules extends RetentionRules {
   readonly shrinkLimit?: number | undefined
@@ -79,6 +84,10 @@ export function decideRetention(
   for (const { postUpgradeBackup, ...restorePoint } of findUpgradeRestorePoints(oldestFirst, now))
     if (keepRestorePoint(restorePoint) && postUpgradeBackup !== undefined)
       keep(postUpgradeBackup, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
+  for (const { doubtfulBackup, ...restorePoint } of findDoubtRestorePoints(goodBackups, now)) {
+    keepRestorePoint(restorePoint)
+    keep(doubtfulBackup, 'doubtful: kept as long as the backup from before')
+  }
   for (const { backup, restoredAt } of goodBackups) {
     const expiry = restoredAt && new Date(restoredAt.getTime() + daysKeptAfterRestore * 86_400_000)
     if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)

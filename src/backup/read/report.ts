@@ -10,6 +10,7 @@ import { type BackupAssessment, isFlawedButRestorable, isSuspect } from '../../s
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { closedFolderReason } from '../../store/catalog.ts'
 import type { ObjectContent } from '../../store/content.ts'
+import { describeDoubts, listNewDoubts } from '../../store/doubts.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { getHighestVerifiedLevel, listFailedObjects } from '../../store/merge-verification.ts'
@@ -57,6 +58,7 @@ export const backupAssessmentToJson = ({
 }: BackupAssessment & Pick<AssessedBackup, 'manifest'>) => ({
   restores,
   isGood: problem === undefined,
+  ...(manifest.doubts && { doubt: `it ${describeDoubts(manifest.doubts)}` }),
   problem: problem ? { kind: problem.kind, why: problem.why } : null,
   damagedObjects: damaged,
   backupWarnings: listObjectWarnings(manifest).map(toStoredSuggestion),
@@ -67,9 +69,11 @@ export const backupAssessmentToJson = ({
 /** Returns lines about damage, losses and wrong clocks. Signatures are reported separately. */
 function formatProblems(entry: AssessedBackup): readonly string[] {
   const { backup: backupName, problem, misdated: isMisdated, finished: finishedAt } = entry
+  const doubts = listNewDoubts(entry.manifest)
   const problemLines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backupName}: ${problem.why}`] : []),
     ...(problem && isSuspect(problem) ? [`Suspect: ${backupName}: ${problem.why}`] : []),
+    ...(doubts.length > 0 ? [`Doubtful: ${backupName}: it ${describeDoubts(doubts)}`] : []),
     ...(isMisdated
       ? [`Wrongly dated: ${backupName}: a clock was wrong. The store received it at ${finishedAt.slice(0, 16)}Z`]
       : []),

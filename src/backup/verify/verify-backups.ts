@@ -226,7 +226,7 @@ async function findOpenLossError(
   return new DcosctlError('CHECK_FAILED', {
     what: `Backup ${first.backup} is suspect: it ${describeLosses(losses.filter(({ backup }) => backup === first.backup))}.`,
     state: 'No damage was found: it holds what the cluster had then.',
-    next: suggestAboutLosses(losses, { store: getStoreName(ctx) }),
+    next: suggestAboutLosses(ctx.file, losses, { store: getStoreName(ctx) }),
   })
 }
 

@@ -118,9 +118,8 @@ export const applicationLayouts = {
   sdk: {
     id: 'sdk',
     name: 'the service',
-    markerPaths: [],
-    dcosRoot: /^\/dcos-service-[^/]+$/,
-    essentialPaths: ['FrameworkID', 'Tasks'],
+    markerPaths: ['FrameworkID'],
+    essentialPaths: ['Tasks'],
     routineBelow: words('Configurations Properties Tasks/* Services/*/Configurations Services/*/Tasks/*'),
     itemPattern: 'Services/*',
   },

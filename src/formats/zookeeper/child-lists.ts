@@ -3,6 +3,7 @@
 import { ByteSpan } from './byte-range.ts'
 import { HashSet } from './hash-set.ts'
 import type { ByteString } from './jute.ts'
+import { ParentTable } from './parent-table.ts'
 import { hashPath } from './path-hash.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 import type { TxnBody } from './transaction.ts'
@@ -21,21 +22,21 @@ export const emptyChildListBytes = 16 + 4 + 68
 /** Each name follows its length. */
 export const countChildEntryBytes = (nameBytes: number): number => 4 + nameBytes
 
-/** The parent of every list of at least this size is named. That of a shorter one only if it is the longest so far. */
-const longListBytes = 512
-
-/** Keeps hashes instead of paths. Paths with the same hash count once: about a hundred in a million. */
+/** Keeps the paths of parents, and hashes of all others. Paths with the same hash count once: about a hundred in a million. */
 export class ChildListTracker {
   /** A snapshot already has some of the changes in its logs, and those must not count twice. */
   readonly #existing = new HashSet()
-  readonly #entryBytesByParentHash = new Map<number, number>()
-  readonly #keyByParentHash = new Map<number, ByteString>()
+  readonly #parents: ParentTable
   /** Before 3.6, the end of a session does not name the znodes that it deletes. */
   readonly #ephemeralsBySession = new Map<bigint, Set<ByteString>>()
-  #longestShortListBytes = 0
 
-  add(znode: SnapshotZnode): void {
-    this.#add(znode.path)
+  constructor(parents = new ParentTable()) {
+    this.#parents = parents
+  }
+
+  /** @param parentIndex saves a search, if the caller has made that already */
+  add(znode: SnapshotZnode, parentIndex?: number): void {
+    this.#add(znode.path, parentIndex)
     const session = znode.isOwned ? getClientVisibleOwner(znode.ephemeralOwner, '3.6') : 0n
     if (session !== 0n) this.#addEphemeral(session, znode.key)
   }
@@ -63,39 +64,29 @@ export class ChildListTracker {
   }
 
   get longest(): LongestChildList {
-    let longest: LongestChildList = { key: '', answerBytes: emptyChildListBytes }
-    for (const [parentHash, key] of this.#keyByParentHash) {
-      const answerBytes = emptyChildListBytes + (this.#entryBytesByParentHash.get(parentHash) ?? 0)
-      if (answerBytes > longest.answerBytes) longest = { key, answerBytes }
-    }
-    return longest
+    const parents = this.#parents
+    let longest = 0
+    for (let index = 1; index < parents.size; index++)
+      if (parents.count(index, 'entryBytes') > parents.count(longest, 'entryBytes')) longest = index
+    return { key: parents.getPath(longest), answerBytes: emptyChildListBytes + parents.count(longest, 'entryBytes') }
   }
 
-  #add({ bytes, start, end, lastSlash }: ByteSpan): void {
+  #add({ bytes, start, end, lastSlash }: ByteSpan, parentIndex?: number): void {
     const isRoot = end - start <= 1
-    const pathHash = hashPath(bytes, start, end)
-    if (isRoot || this.#existing.has(pathHash)) return
-    this.#existing.add(pathHash)
+    if (isRoot || !this.#existing.add(hashPath(bytes, start, end))) return
 
-    const parentHash = hashPath(bytes, start, lastSlash)
-    const entryBytes = (this.#entryBytesByParentHash.get(parentHash) ?? 0) + countChildEntryBytes(end - lastSlash - 1)
-    this.#entryBytesByParentHash.set(parentHash, entryBytes)
-
-    if (entryBytes <= this.#longestShortListBytes) return
-    if (entryBytes < longListBytes) this.#longestShortListBytes = entryBytes
-    if (!this.#keyByParentHash.has(parentHash))
-      this.#keyByParentHash.set(parentHash, bytes.toString('latin1', start, lastSlash))
+    const parent = parentIndex ?? this.#parents.findOrAdd(bytes, start, lastSlash)
+    this.#parents.addEntryBytes(parent, countChildEntryBytes(end - lastSlash - 1))
   }
 
   #delete({ bytes, start, end, lastSlash }: ByteSpan): void {
     const pathHash = hashPath(bytes, start, end)
     if (!this.#existing.has(pathHash)) return
     this.#existing.delete(pathHash)
-
-    const parentHash = hashPath(bytes, start, lastSlash)
-    const entryBytes = (this.#entryBytesByParentHash.get(parentHash) ?? 0) - countChildEntryBytes(end - lastSlash - 1)
-    if (entryBytes > 0) this.#entryBytesByParentHash.set(parentHash, entryBytes)
-    else this.#entryBytesByParentHash.delete(parentHash)
+    this.#parents.addEntryBytes(
+      this.#parents.findOrAdd(bytes, start, lastSlash),
+      -countChildEntryBytes(end - lastSlash - 1),
+    )
   }
 
   #addEphemeral(session: bigint, key: ByteString): void {

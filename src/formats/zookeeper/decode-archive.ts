@@ -9,7 +9,7 @@ import type { ZookeeperDataFiles } from './data-files.ts'
 import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-tracker.ts'
 import { type EpochJump, LogChainReader } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
-import { type LastingZnodeCounts, LastingZnodeTracker } from './lasting-znodes.ts'
+import { LastingZnodeTracker } from './lasting-znodes.ts'
 import { applyTransaction } from './replay.ts'
 import type { TxnBody } from './transaction.ts'
 import { createInitialZookeeperTree, type ZnodeTree } from './tree.ts'
@@ -25,7 +25,7 @@ export interface ZookeeperArchiveSummary {
   readonly znodesInLogs: number | undefined
   readonly largestZnode: LargestZnode
   readonly longestChildList: LongestChildList
-  readonly counts: LastingZnodeCounts
+  readonly lastingZnodes: LastingZnodeTracker
   /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
   readonly lastZxid: bigint
@@ -91,7 +91,7 @@ async function decodeInOrder(
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
   const lasting = new LastingZnodeTracker()
-  const childLists = new ChildListTracker()
+  const childLists = new ChildListTracker(lasting.parents)
   for await (const { file, mtimeMs, chunks: entryChunks } of files) {
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
@@ -100,12 +100,8 @@ async function decodeInOrder(
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
       snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const verifiedSnapshot = await checkSnapshot(
-          decompressSnapshot(entryChunks, snapshotFile.compression),
-          znode => {
-            lasting.add(znode)
-            childLists.add(znode)
-          },
+        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression), znode =>
+          childLists.add(znode, lasting.add(znode)),
         )
         const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n
@@ -162,7 +158,7 @@ async function decodeInOrder(
     znodesInLogs: treeFromLogs?.znodes.size,
     largestZnode: largestZnodeTracker.largest,
     longestChildList: childLists.longest,
-    counts: lasting.counts,
+    lastingZnodes: lasting,
     firstZxid: logsResult?.firstZxid,
     lastZxid,
     transactionCount: logsResult?.recordCount ?? 0,

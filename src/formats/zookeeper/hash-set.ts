@@ -7,11 +7,14 @@ export class HashSet {
   #slots = new Uint32Array(SMALLEST)
   #hashCount = 0
 
-  add(hash: number): void {
+  /** Returns false if it was there already. */
+  add(hash: number): boolean {
     if (this.#hashCount * 2 >= this.#slots.length) this.#grow()
     const slotIndex = this.#slotOf(hash || 1)
-    if (this.#slots[slotIndex] === 0) this.#hashCount++
+    if (this.#slots[slotIndex] !== 0) return false
+    this.#hashCount++
     this.#slots[slotIndex] = hash || 1
+    return true
   }
 
   has(hash: number): boolean {

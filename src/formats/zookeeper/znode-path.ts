@@ -11,6 +11,9 @@ export const isApplicationPath = (path: ByteString, chroot: string): boolean =>
 export const isTopLevelApplicationPath = (path: ByteString, chroot: string): boolean =>
   path.lastIndexOf('/') === 0 && isApplicationPath(path, chroot)
 
+/** Returns `/a` for `/a/b/c`. */
+export const getTopLevelPath = (path: ByteString): ByteString => path.split('/', 2).join('/')
+
 /** The root counts as its own parent. */
 export const getParentZnodePath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
 export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')

@@ -1,10 +1,10 @@
 // Diagnosis rules for problems with Marathon apps, and for lost data.
 
+import { describeSuspectBackups, lossIds } from '../../backup/read/open-losses.ts'
 import { formatShortList, formatUtcMinute } from '../../base/text/format.ts'
 import { shell, suggest } from '../../base/text/suggestion.ts'
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { shrinkLimit } from '../../store/loss.ts'
-import { describeSuspectBackups, lossIds } from '../losses.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import { volumesCauseId } from '../volumes.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
@@ -176,8 +176,9 @@ export const znodesLostRule = createLossRule('znodes')
 export const backupShrunkRule: DiagnosisRule<LossEvidence> = {
   id: shrinkLimit.id,
   find({ backup, losses }) {
-    const openLosses = getQueryValueIfAnswered(backup)?.normal?.openLosses ?? []
-    return [describeSuspectBackups(openLosses.filter(({ part }) => !losses?.[part])) ?? []].flat()
+    const { normal, clusterKind: kind } = getQueryValueIfAnswered(backup) ?? {}
+    const onlyInBackups = normal?.openLosses.filter(({ part }) => !losses?.[part]) ?? []
+    return [describeSuspectBackups({ kind }, onlyInBackups) ?? []].flat()
   },
 }
 

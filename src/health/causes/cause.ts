@@ -85,7 +85,7 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
 }
 
 /** The sharp losses that the cluster has now. */
-export type LiveLosses = { readonly [P in CountedPart]?: CauseFoundByRule | undefined }
+type LiveLosses = { readonly [P in CountedPart]?: CauseFoundByRule | undefined }
 
 export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
   Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>

@@ -1,5 +1,11 @@
 // Checks that neither the cluster nor its newest backup has lost much.
 
+import {
+  compareWithNormal,
+  describeDoubtfulBackup,
+  describeSuspectBackups,
+  lossIds,
+} from '../../backup/read/open-losses.ts'
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
@@ -8,7 +14,6 @@ import type { NormalSizes } from '../../store/normal-size.ts'
 import type { CauseFoundByRule } from '../causes/cause.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
-import { compareWithNormal, describeSuspectBackups, lossIds } from '../losses.ts'
 
 const wanted = 'no sharp loss since the last backup that is not suspect'
 
@@ -73,11 +78,15 @@ export const lossHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[
     id: shrinkLimit.id,
     title: 'Backups: the newest is not suspect',
     category: 'backups',
-    why: 'A backup that has lost most of the znodes, apps or jobs is suspect. So are all later ones, until the data is back or you accept the loss. The last backup from before is not pruned.',
+    why: 'A backup that has lost most of the apps, the jobs, or the znodes of one application is suspect. So are all later ones, until the data is back or you accept the loss. The last backup from before is not pruned. The same loss within a week is a warning.',
     limit: { usual: shrinkLimit.usual, unit: '% less' },
-    ask: withNormalSizes(async ({ newest, openLosses }) => {
-      const cause = describeSuspectBackups(openLosses)
-      return cause ? toFailure(cause) : { well: true, saw: `no loss is open in ${newest}`, wanted }
+    ask: withNormalSizes(async (normal, { ctx }) => {
+      const suspicion = describeSuspectBackups(ctx.file, normal.openLosses)
+      if (suspicion) return toFailure(suspicion)
+
+      const doubt = describeDoubtfulBackup(ctx.file, normal)
+      if (doubt) return { ...toFailure(doubt), severity: 'warning' }
+      return { well: true, saw: `no loss is open in ${normal.newest}`, wanted }
     }),
   },
   {
@@ -85,7 +94,7 @@ export const lossHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[
     id: lossIds.znodes,
     title: 'ZooKeeper: it has not lost most of its znodes',
     category: 'zookeeper',
-    why: 'Servers that have lost their data folders start empty, and look healthy. This fails if the tree is empty, or if at least ten lasting znodes are gone and that is more than the limit of backup-shrunk.',
+    why: 'Servers that have lost their data folders start empty, and look healthy. This fails if the tree is empty, or if an application has lost at least ten lasting znodes and that is more than the limit of backup-shrunk.',
     ask: askAbout('znodes'),
   },
   {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { readWarningRecord } from '../../backup/create/warnings.ts'
+import { describeDoubtfulBackup } from '../../backup/read/open-losses.ts'
 import { describeWhatCannotBeRestored, listObjectWarnings } from '../../backup/read/restorable-text.ts'
 import { type Suggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
@@ -11,6 +12,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findNormalSizesInStores, getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { HasClusterKind } from '../../plan/facts/cluster-kind.ts'
 import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
 import { getScheduleMetadata } from '../../schedule/installed.ts'
 import { findSchedulesByOwner } from '../../schedule/owner.ts'
@@ -48,6 +50,8 @@ export interface BackupStatus {
   readonly backupWarnings?: readonly string[]
   /** The sizes that the cluster is compared with, and the losses that nobody has accepted. */
   readonly normal?: NormalSizes
+  /** It decides what can undo a loss. */
+  readonly clusterKind?: HasClusterKind['kind']
   /** The number of apps in the newest backup, preferably a good one. */
   readonly apps: {
     readonly backup: string
@@ -80,6 +84,7 @@ export async function getBackupStatus(
   const catalog = await getBackupCatalog(ctx)
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
   const normal = await findNormalSizesInStores(ctx, catalog)
+  const comparison = { normal, ...(normal.openLosses.length > 0 && { clusterKind: ctx.file.kind }) }
   const skippedBackups = passedOver.map(({ backup: backupName, brief, why: detailedReason, assessed }) => ({
     backup: backupName,
     why: brief,
@@ -94,13 +99,14 @@ export async function getBackupStatus(
   const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
   const warnings = [
     ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
+    ...[describeDoubtfulBackup(ctx.file, normal)?.says ?? []].flat(),
     ...(await describeLocalTrouble(ctx)),
   ]
   const warningsField = warnings.length > 0 && { backupWarnings: warnings }
   if (!newest)
     return {
       newest: null,
-      normal,
+      ...comparison,
       ...warningsField,
       apps: backupAndAppCount,
       passedOver: skippedBackups,
@@ -121,7 +127,7 @@ export async function getBackupStatus(
   return {
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
     ...warningsField,
-    normal,
+    ...comparison,
     apps: backupAndAppCount,
     appsBefore: findAppCount(earlier?.newest),
     passedOver: skippedBackups,

@@ -1,9 +1,9 @@
 // The facts that `dcosctl status` needs of every kind of cluster.
 
 import { getStoreHealthStatuses } from '../../backup/copy/store-states.ts'
+import { findLiveLosses } from '../../backup/read/open-losses.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
-import { findLiveLosses } from '../losses.ts'
 import { getBackupStatus, getLocalScheduleStatus } from './backup-status.ts'
 import { longMaxAgeMs, type Query, shortMaxAgeMs } from './cached-query.ts'
 import { getQueryValueIfAnswered } from './cluster-status.ts'

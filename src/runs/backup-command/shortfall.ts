@@ -9,7 +9,7 @@ import {
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost-backups.ts'
 import type { Warn } from '../../backup/create/warnings.ts'
-import { suggestAboutLosses } from '../../backup/read/loss-advice.ts'
+import { formatDoubtful, suggestAboutDoubts, suggestAboutLosses } from '../../backup/read/loss-advice.ts'
 import { describeBackupWarnings, describeOddMembers } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
@@ -21,6 +21,7 @@ import { recordPendingCopyToMainStore } from '../../cluster/discovery/written-ba
 import { withClusterFromFile } from '../../cluster/open.ts'
 import { type BackupAssessment, isSuspect, type ManifestWithIntegrityInfo } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
+import { daysKeptAfterDoubt, listNewDoubts } from '../../store/doubts.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import { describeLosses } from '../../store/loss.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -53,6 +54,11 @@ export async function assessAndCopyBackup(
     ? [...describeBackupWarnings(backup.manifest), ...describeOddMembers(backup.manifest.objects)]
     : []
   for (const warning of warnings) warn(warning, { repeats: true })
+  const doubts = backup ? listNewDoubts(backup.manifest) : []
+  if (doubts.length > 0) {
+    const text = `${formatDoubtful(runResult.run, doubts)}. Prune keeps the backup from before for ${daysKeptAfterDoubt} days.`
+    warn(text, { repeats: true, next: suggestAboutDoubts(clusterFile, doubts, runResult.stores.used) })
+  }
   const gapError = await copyBackupAndReportGaps(clusterFile, environment, backup, runResult.stores)
   return { result: runResult, backup, warningTexts: warnings.map(toStoredSuggestion), gapError }
 }
@@ -123,7 +129,7 @@ export async function copyBackupAndReportGaps(
     ...(missingDataSentences.length > (problem?.kind === 'untrusted' ? 1 : 0)
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
-    ...suggestAboutLosses(dataLosses, { store: stores.used }),
+    ...suggestAboutLosses(clusterFile, dataLosses, { store: stores.used }),
     ...(failed.what.length + stores.failedStores.length > 0
       ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]
       : []),

@@ -20,6 +20,7 @@ import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
 import { checkJobs } from './jobs-gate.ts'
 import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+import { checkSchedulersAreStored } from './scheduler-memory.ts'
 import { recordSoak } from './soak.ts'
 import { checkTasksAndApps } from './task-gates.ts'
 
@@ -33,6 +34,8 @@ interface Question extends RolloutProgress {
   readonly repairedNode: NodeName | undefined
   readonly isMastersTurn: boolean
   readonly isDown: boolean
+  /** Set if all of the node's services are down already. */
+  readonly hasNothingToStop: boolean
   readonly maxAgeMs: number
 }
 
@@ -84,6 +87,9 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
         )
       : []
   },
+
+  "the schedulers' znodes": async ({ ctx, signal, isMastersTurn, hasNothingToStop }) =>
+    isMastersTurn && !hasNothingToStop ? checkSchedulersAreStored(ctx, signal) : [],
 
   /** A repair ignores the agents that were broken before it. */
   async 'the agents'({ ctx, signal, run, node, isMastersTurn, repairsNodes, plannedAgents, excusedNodes }) {
@@ -146,6 +152,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
     repairedNode: isRepair || (isRetry && outage !== 'none') ? node : undefined,
     isMastersTurn,
     isDown: outage !== 'none',
+    hasNothingToStop: outage === 'whole',
     maxAgeMs: isAgentsTurn ? (memory.hasFailed ? 1000 : maxSharedAgeMs) : 0,
   }
   const answers = await Promise.all(

@@ -363,6 +363,9 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
           ...backups,
           normal: {
             sizes: {},
+            peaks: [],
+            doubts: [],
+            copies: [],
             openLosses: [{ backup, part: 'apps', has: 2, had: 9, normal: { backup: 'OLD', atLeast: 9, atMost: 9 } }],
           },
         },

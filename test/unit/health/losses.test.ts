@@ -1,15 +1,19 @@
-// `check` and `status` say the same about a loss, no run waits for it, and `latest` is not guessed.
+// `check` and `status` say the same about a loss, plans warn of it, and `latest` is not guessed.
+
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { shell, toStoredSuggestion } from '../../../src/base/text/suggestion.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { describeLossInOldFiles } from '../../../src/health/loss-in-old-files.ts'
+import { getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { getClusterStatus } from '../../../src/health/status/dcos-status.ts'
 import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
 import { checkBackupForRecovery } from '../../../src/operations/recover/check-backup.ts'
 import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
+import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
+import { addOpenLossNote } from '../../../src/runs/rollout/open-loss-note.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -82,6 +86,35 @@ test.each<[string, Counted[], boolean]>([
     warns ? expect.stringContaining('may hold the lost znodes') : undefined,
   )
 })
+
+test('a doubtful backup is a warning in check and in status', async () => {
+  const { ctx } = await withBackups(fakeContext().ctx, ...[20, 12, 7].map(jobs => ({ znodes: 3, jobs })))
+  const says = expect.stringContaining(`${nameOn(12)} is doubtful: it has 7 jobs, down from 20 in ${nameOn(10)}`)
+
+  expect(await runHealthChecks(ctx, lossChecksOf(ctx))).toContainEqual(
+    expect.objectContaining({ id: 'backup-shrunk', healthy: false, severity: 'warning', saw: says }),
+  )
+  expect(await getBackupStatus(ctx, Promise.resolve([]))).toMatchObject({
+    backupWarnings: expect.arrayContaining([says]),
+  })
+})
+
+test.each<[DcosPlan['runbook'], number, boolean, string[]]>([
+  ['restart-members', 3, true, []],
+  ['restart-members', 9000, true, ['down from 9000']],
+  ['restart-members', 3, false, ["can't read the backups"]],
+  ['restore-ensemble', 9000, true, []],
+])(
+  'the plan of %s after a backup of %i znodes warns of an open loss (store: %s)',
+  async (runbook, znodes, hasStore, says) => {
+    const { ctx } = await withBackups(fakeEnsemble().ctx, { znodes })
+    const store = hasStore ? ctx.store : () => Promise.reject(new Error('gone'))
+
+    const { notes } = await addOpenLossNote({ ...ctx, store }, { runbook, notes: [] } as never)
+
+    expect(notes.map(({ text }) => text)).toEqual(says.map(text => expect.stringContaining(text)))
+  },
+)
 
 test('one member that is empty is no loss of the ensemble', async () => {
   const fake = fakeEnsemble()

@@ -41,7 +41,7 @@ test.each<[string, Record<string, bigint>, string[], number[]]>([
   const files = { 'snapshot.1': snapshotFile({ sessions: [], acls: [], znodes }), 'log.2': logFile(records, 64) }
 
   expect(await decodeZookeeperArchive(tarOf(files), { fuzzEnd: 1n })).toMatchObject({
-    counts: { topLevelZnodes, lastingZnodes, expiringZnodes },
+    lastingZnodes: { counts: { topLevelZnodes, lastingZnodes, expiringZnodes } },
     notes: [],
   })
 })

@@ -5,7 +5,7 @@ import { OperationError } from '../../../base/errors.ts'
 import type { LongestChildList } from '../../../formats/zookeeper/child-lists.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import type { LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
+import type { LastingZnodeTracker } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { dcosctlZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
@@ -23,7 +23,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
   readonly uncheckedCount: number
   readonly largest: LargestZnode
   readonly longestChildList: LongestChildList
-  readonly counts: LastingZnodeCounts
+  readonly lastingZnodes: LastingZnodeTracker
   /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
 }
@@ -68,7 +68,7 @@ export async function dumpAllZnodesThroughApi(
           ...facts,
           ...totals,
           longestChildList: znodeCopy.findLongestChildList(),
-          counts: znodeCopy.countLasting(client.chroot),
+          lastingZnodes: znodeCopy.countLasting(client.chroot),
         },
         client.chroot,
         znodeCopy.takeLines(),

@@ -10,15 +10,9 @@ import {
   type LongestChildList,
 } from '../../../formats/zookeeper/child-lists.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { describeTopLevel, type LastingZnodeCounts } from '../../../formats/zookeeper/lasting-znodes.ts'
+import { LastingZnodeTracker, type SeenZnode } from '../../../formats/zookeeper/lasting-znodes.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
-import {
-  dcosctlZnodePath,
-  getParentZnodePath,
-  isApplicationPath,
-  isTopLevelApplicationPath,
-  listAncestors,
-} from '../../../formats/zookeeper/znode-path.ts'
+import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
 import type { BatchClient } from '../batch/client.ts'
@@ -176,22 +170,15 @@ export class ZnodeCopy {
     return longest
   }
 
-  /** The API shows containers like other znodes, so each one that has an ephemeral znode below it may be one. */
-  countLasting(chroot: string): LastingZnodeCounts {
+  countLasting(chroot: string): LastingZnodeTracker {
     const table = this.#znodeTable
-    const aboveEphemerals = new Set<ByteString>()
-    const topLevel: ByteString[] = []
-    let lastingZnodes = 0
-    for (const handle of table.handles()) {
-      const path = table.key(handle)
-      if (!isApplicationPath(path, chroot)) continue
-      if (table.ephemeralOwner(handle) !== 0n) for (const ancestor of listAncestors(path)) aboveEphemerals.add(ancestor)
-      else {
-        lastingZnodes++
-        if (isTopLevelApplicationPath(path, chroot)) topLevel.push(path)
-      }
-    }
-    return { lastingZnodes, expiringZnodes: aboveEphemerals.size, ...describeTopLevel(topLevel) }
+    const describe = (handle: ZnodeHandle): SeenZnode => ({
+      isEphemeral: table.ephemeralOwner(handle) !== 0n,
+      isEmptied: table.children(handle) === 0 && table.cversion(handle) > 0 && this.#readRecord(handle).dataBytes === 0,
+    })
+    const tracker = new LastingZnodeTracker(chroot)
+    tracker.addSeen(table.handles().map(handle => [table.key(handle), describe(handle)] as const))
+    return tracker
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */

@@ -95,9 +95,9 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'members/came-back-empty',
     rule: 'A ZooKeeper that came back empty is reported.',
     file: 'src/store/loss.ts',
-    find: ' || hasStartedAgain',
+    find: 'if (hasStartedAgain && (isMost || has === 0)) return loss',
     replace: '',
-    tests: ['test/unit/store/loss.test.ts'],
+    tests: ['test/unit/store/loss-by-unit.test.ts'],
   },
   {
     name: 'members/unknown',

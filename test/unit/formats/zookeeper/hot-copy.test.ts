@@ -50,9 +50,11 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
       exactAt: zxid,
       lastZxid: zxid,
       transactionCount: wanted.summary.txnsReplayed,
-      counts: {
-        topLevelZnodes: lasting.filter(({ path }) => path.lastIndexOf('/') === 0).length,
-        lastingZnodes: lasting.length,
+      lastingZnodes: {
+        counts: {
+          topLevelZnodes: lasting.filter(({ path }) => path.lastIndexOf('/') === 0).length,
+          lastingZnodes: lasting.length,
+        },
       },
       hasGap: false,
     })

@@ -318,6 +318,18 @@ const mastersAreHealthy = (master: string): readonly Row[] =>
 export const rowsByCondition = {
   'the masters': mastersAreHealthy('m2'),
   "the masters' hosts": hostIsHealthy('m2'),
+  "the schedulers' znodes": [
+    isFalse(
+      'Marathon has lost its znodes',
+      '/web only in its memory',
+      ...masters.map(name => set(name, { listZnodes: () => [] })),
+    ),
+    onlyWarns(
+      'ZooKeeper opens no session',
+      "schedulers' znodes",
+      ...masters.map(name => set(name, { listZnodes: undefined })),
+    ),
+  ],
   'the agents': agentsRegistered('a4'),
   'the agents that are done': dcosChecks('a1'),
   'the tasks': [...tasksRun('a1'), noAnswer('Marathon does not list its apps', 'did not answer', silenceAppList)],
@@ -441,6 +453,7 @@ export const rowsByGate: Readonly<Record<string, readonly Row[]>> = {
     ...databases('m3'),
     ...dcosChecks('m3'),
     ...rowsByCondition["the masters' hosts"],
+    ...rowsByCondition["the schedulers' znodes"],
     isFalse(
       'a reboot of m2 is scheduled',
       /m2.*reboot/,

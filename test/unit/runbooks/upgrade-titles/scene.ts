@@ -1,4 +1,5 @@
 // Plans the upgrade of a healthy fake cluster, and sets up the cluster and the run as each gate of that plan finds them.
+
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { errorMessage } from '../../../../src/base/errors.ts'
@@ -16,6 +17,7 @@ import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { listMarathonZnodes } from '../../../utils/fake-session.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
@@ -54,6 +56,7 @@ function createScene(): Scene {
       electionSays: ['wanted dcos-etcd=yes', 'uptime=9000'],
       hostSays: ['iam=0'],
       overlayRecovered: 1,
+      listZnodes: () => listMarathonZnodes(fake.marathon.apps),
       streams: [{ word: zookeeperCopyScript, next: () => Readable.from([getZookeeperFiles()]) }],
     })
   const scriptDigest = createHash('sha256').update(script).digest('hex')

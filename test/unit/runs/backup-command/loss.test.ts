@@ -58,7 +58,7 @@ describe('a loss', unless(ensembleUnavailable), () => {
     const { cron, desk, remove, backUp } = await openSite()
     const full = await backUp()
     await remove(0, 90)
-    const loss = `11 znodes, down from 101 in ${full}`
+    const loss = `11 znodes in /app, down from 101 in ${full}`
 
     expect(await desk('check')).toMatchObject(failed(loss))
     await backUp()
@@ -90,7 +90,7 @@ describe('a loss', unless(ensembleUnavailable), () => {
     })
     expect(await cron('check')).toMatchObject({ exit: 0 })
     await remove(70, 95)
-    expect(await cron('backup')).toMatchObject(failed('6 znodes, down from 31 after the last restore'))
+    expect(await cron('backup')).toMatchObject(failed('6 znodes in /app, down from 31 after the last restore'))
   })
 
   test('is not made by sessions that end, nor hidden by those that live', async () => {
@@ -109,7 +109,8 @@ describe('a loss', unless(ensembleUnavailable), () => {
     await openSession('/app/second')
     await backUp()
     await remove(0, 90)
-    for (const line of ['check', 'backup']) expect(await cron(line)).toMatchObject(failed('11 znodes, down from 100'))
+    for (const line of ['check', 'backup'])
+      expect(await cron(line)).toMatchObject(failed('11 znodes in /app, down from 100'))
   })
 
   test('is not hidden by new sessions, nor ended by the restore of another path', async () => {
@@ -121,9 +122,9 @@ describe('a loss', unless(ensembleUnavailable), () => {
     const session = await server.pipe(undefined, chroot)
     await Promise.all(Array.from({ length: 300 }, (_, index) => create(session, `/app/lock${index}`, null, 1)))
 
-    expect(await desk('check')).toMatchObject(failed('11 znodes, down from 102'))
+    expect(await desk('check')).toMatchObject(failed('11 znodes in /app, down from 101'))
     expect(await desk(`restore ${full} --only path:/other --confirm zk`)).toMatchObject({ exit: 0 })
-    expect(await cron('backup')).toMatchObject(failed('12 znodes, down from 102'))
+    expect(await cron('backup')).toMatchObject(failed('11 znodes in /app, down from 101'))
   })
 
   test('shows if none of the top-level znodes is left, however many others there are', async () => {
@@ -136,13 +137,48 @@ describe('a loss', unless(ensembleUnavailable), () => {
     )
 
     for (const line of ['check', 'backup'])
-      expect(await cron(line)).toMatchObject(failed(`none of the top-level znodes that there were in ${full}`))
+      expect(await cron(line)).toMatchObject(failed(`0 znodes in /app, down from 101 in ${full}`))
   })
 
-  test('is not concluded from a walk that has stopped early', async () => {
-    const { zookeeper } = await openSite()
+  test('is not ended by a copy, and the deletion of that is none', async () => {
+    const { zookeeper, cron, desk, remove, backUp } = await openSite()
+    const full = await backUp()
+    await remove(0, 90)
 
-    expect(await countLastingZnodes(zookeeper, 1000, 1000)).toMatchObject({ lasting: 101, isComplete: true })
-    expect(await countLastingZnodes(zookeeper, 1000, 2)).toMatchObject({ isComplete: false })
+    expect(await desk(`restore ${full} --only path:/app --into /copy --confirm zk`)).toMatchObject({ exit: 0 })
+    expect(await cron('check')).toMatchObject(failed('11 znodes in /app'))
+    expect(await desk('backup --accept loss --reason meant')).toMatchObject({ exit: 0 })
+    const copied = [...Array.from({ length: 100 }, (_, index) => `/copy/n${index}`), '/copy']
+    await Promise.all(copied.map(path => zookeeper.call(opCodes.delete, path, body => body.string(path).int(-1))))
+    expect(await cron('backup')).toMatchObject({ exit: 0 })
+  })
+
+  test('is not made by a queue that drains, nor by containers that have been emptied', async () => {
+    const { zookeeper, cron, backUp } = await openSite()
+    const remove = (path: string) => zookeeper.call(opCodes.delete, path, body => body.string(path).int(-1))
+    const numbers = Array.from({ length: 200 }, (_, index) => String(index).padStart(10, '0'))
+    const [entries, locks] = [numbers.map(n => `/app/n0/entry-${n}`), numbers.map(n => `/app/n1/${n}-lock`)]
+    await Promise.all(
+      [...entries, ...locks, ...locks.map(lock => `${lock}/a`)].map(path => create(zookeeper, path, null)),
+    )
+    await Promise.all(locks.map(lock => remove(`${lock}/a`)))
+    const busy = await backUp()
+
+    await Promise.all(entries.map(remove))
+    expect((await cron(`backup diff ${busy}`)).says).not.toContain('dcosctl restore')
+    await Promise.all(locks.map(remove))
+    expect(await cron('backup')).toMatchObject({ exit: 0, says: expect.not.stringContaining('doubtful') })
+  })
+
+  test('is seen in a small application beside one that is too large to be walked', async () => {
+    const { zookeeper } = await openSite()
+    await Promise.all(['/small', '/small/a'].map(path => create(zookeeper, path)))
+
+    const whole = await countLastingZnodes(zookeeper, 1000)
+    const partial = await countLastingZnodes(zookeeper, 20, ['/app/n7', '/app/gone'])
+
+    expect([whole?.tree.counts.lastingZnodes, whole?.unfinished]).toEqual([103, new Set()])
+    expect(partial?.unfinished).toEqual(new Set(['/app']))
+    expect(['/small/a', '/app/n7', '/app/gone'].map(path => partial?.tree.has(path))).toEqual([true, true, false])
   })
 })
