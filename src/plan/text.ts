@@ -1,8 +1,9 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
+import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { formatDuration } from '../base/text/durations.ts'
 import { formatCount } from '../base/text/format.ts'
-import { fromSuggestionValue } from '../base/text/suggestion.ts'
+import { addOperatorFlags, fromSuggestionValue, type Suggestion } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { type Action, describeAction } from './actions.ts'
 import type { Check } from './checks.ts'
@@ -18,7 +19,8 @@ import { describeWidth, explainNarrowAuto } from './width.ts'
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
   const toText = (note: PlanNote) => String(fromSuggestionValue(note))
   const textsInSummary = new Set(plan.notes.flatMap(note => (note.topic ? [toText(note), ...(note.items ?? [])] : [])))
-  const otherTexts = new Set(plan.notes.filter(({ report }) => report !== 'only').map(toText))
+  const shownNotes = plan.notes.filter(({ report }) => report !== 'only')
+  const noteByText = new Map(shownNotes.map(note => [toText(note), fromSuggestionValue(note)]))
   return [
     ...formatPlanSummary(plan),
     ...plan.stages.flatMap((stage, stageIndex) => stageLines(stage, stageIndex + 1, isVerbose)),
@@ -29,13 +31,13 @@ export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: 
     ),
     ...section(
       'Notes',
-      [...otherTexts].filter(text => !textsInSummary.has(text)),
+      [...noteByText].flatMap(([text, note]) => (textsInSummary.has(text) ? [] : [note])),
     ),
     ...section('Time', isVerbose ? describePlanEstimate(plan)?.detailLines : []),
   ].join('\n')
 }
 
-const section = (title: string, bulletTexts: readonly string[] = []): readonly string[] =>
+const section = (title: string, bulletTexts: readonly Suggestion[] = []): readonly string[] =>
   bulletTexts.length === 0 ? [] : [title, ...bulletTexts.flatMap(bullet), '']
 
 function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVerbose: boolean): readonly string[] {
@@ -131,4 +133,10 @@ function describeGateLimits({ patience, noOverride: noOverrideReason }: Gate): s
   return waitAndOverrideTexts.length === 0 ? '' : ` (${waitAndOverrideTexts.join('; ')})`
 }
 
-const bullet = (bulletText: string): readonly string[] => wrapText(`   - ${bulletText}`, defaultWrapColumns, '     ')
+/** A command is never broken: its first line alone may be another valid command. */
+function bullet(note: Suggestion): readonly string[] {
+  const wrap = (text: string) => wrapText(`   - ${text}`, defaultWrapColumns, '     ')
+  const lines = wrap(String(note))
+  if (typeof note === 'string' || lines.length === 1) return lines
+  return [...wrap(note.text), `       ${withoutLineBreaks(String(addOperatorFlags(note.command)))}`]
+}

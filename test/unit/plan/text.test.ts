@@ -1,6 +1,7 @@
 // A plan as people read it: what golden plans of upgrades do not show.
 
 import { describe, expect, test } from 'vitest'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import { type Action, describeAction } from '../../../src/plan/actions.ts'
 import { gate, lane, rolling, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
@@ -98,6 +99,13 @@ describe('lines', () => {
 
     for (const line of shown.split('\n')) if (!line.includes('sha256')) expect(line.length).toBeLessThanOrEqual(80)
     expect(shown.match(/node-29/g)).toHaveLength(2)
+  })
+
+  test("a note's command stays on one line, so that it can be copied", () => {
+    const note = suggest`A larger deletion took 25 znodes:  dcosctl restore --only path:/app --undelete --at 0x1000003de`
+    expect(formatShortPlan(planOf([], { notes: toPlanNotes([note]) })).split('\n')).toContain(
+      '       dcosctl restore --only path:/app --undelete --at 0x1000003de',
+    )
   })
 
   test('a word that is longer than a line stays whole, so that it can be copied', () => {
