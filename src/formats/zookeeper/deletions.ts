@@ -50,6 +50,23 @@ export function listAppliedChanges({ change }: Transaction): readonly TxnBody[] 
   return change.subChanges.some(({ kind }) => kind === 'error') ? [] : change.subChanges
 }
 
+/** Leaves out a znode that is created and deleted in one multi, as a restore does to raise a sequence counter. */
+function listVisibleChanges(transaction: Transaction): readonly TxnBody[] {
+  const changes = listAppliedChanges(transaction)
+  if (changes.length < 2) return changes
+
+  const visible = new Set(changes)
+  const creationByPath = new Map<ByteString, TxnBody>()
+  for (const change of changes) {
+    if (change.kind === 'create') creationByPath.set(change.path.latin1(), change)
+    const creation = change.kind === 'delete' && creationByPath.get(change.path.latin1())
+    if (!creation) continue
+    visible.delete(creation)
+    visible.delete(change)
+  }
+  return [...visible]
+}
+
 /** Calls `onTransaction` once for each zxid, in order. Gaps and damage are the caller's business. */
 export async function forEachLoggedTransaction(
   files: ZookeeperDataFiles,
@@ -114,7 +131,7 @@ class DeletionFinder {
     this.#firstTimeMs ??= time
     this.#lastZxid = zxid
 
-    for (const change of listAppliedChanges(transaction)) {
+    for (const change of listVisibleChanges(transaction)) {
       if (change.kind === 'createSession') this.#newSessions.add(transaction.session)
       else if (change.kind === 'closeSession') this.#endSession(transaction.session)
       else if (change.kind === 'delete') this.#seeDelete(transaction, change.path.latin1())

@@ -79,7 +79,7 @@ function describeOtherDeletions({ path, deletion, history }: UndoneDeletion): re
   if (later.length > 0) {
     const znodeCount = later.reduce((sum, other) => sum + other.znodeCount, 0)
     const places = [...new Set(listLargeDeletions(later).map(({ commonPath }) => znodeKeyToPath(commonPath)))]
-    const text = `Deleted there since, and not brought back: ${formatCount(znodeCount, 'znode')}, in ${formatShortList(places)}.`
+    const text = `This does not undo the later deletion of ${formatCount(znodeCount, 'znode')} in ${formatShortList(places)}.`
     notes.push(alsoInReport(changeNote(text)))
   }
 

@@ -91,6 +91,10 @@ export interface LogSearches {
 function isBetter(search: LogSearch, best: LogSearch | undefined): boolean {
   if (!best) return true
   if (search.deletion || best.deletion) return (search.deletion?.znodeCount ?? 0) > (best.deletion?.znodeCount ?? 0)
+
+  // A gap may hide the deletion that the operator looks for, however old the logs before it are.
+  const [from, bestFrom] = [search.history.unbrokenFrom, best.history.unbrokenFrom]
+  if (from !== undefined && bestFrom !== undefined && from !== bestFrom) return from < bestFrom
   return (search.history.firstTimeMs ?? Infinity) < (best.history.firstTimeMs ?? Infinity)
 }
 

@@ -39,9 +39,22 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     expect(await listPaths(app, '/app')).toBe('/app /app/a /app/a/x /app/b /app/new')
     expect(notesOf(plan)).toMatch(/^Undoes the deletion of 4 znodes in \/app at 20\d\d-.* UTC, by session 0x\w+\.$/m)
     expect(reportTexts(plan)).toEqual([
-      'Deleted there since, and not brought back: 1 znode, in /app/gone.',
+      'This does not undo the later deletion of 1 znode in /app/gone.',
       'Created again with other data or ACLs, and kept: 1 znode (/app/b). To undo that too, add --how overwrite.',
     ])
+  })
+
+  test('does not take the counters that an earlier restore has raised for a deletion', async () => {
+    const { connect, inSession, undelete } = await openScene('debian')
+    const app = await connect()
+    await app.createAll('/app /app/a /app/b /app/c /app/d')
+    for (const name of ['b', 'c', 'd']) await inSession(({ remove }) => remove(`/app/${name}`))
+    await inSession(({ removeAll }) => removeAll('/app'))
+    await undelete('/app')
+
+    const again = await undelete('/app')
+
+    expect(reportTexts(again)).toEqual(['Nothing that it took is missing.'])
   })
 
   test('with overwrite sets back the deleted znodes, and not their parents', async () => {
@@ -121,6 +134,22 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     await expect(run(open().ctx, forged)).rejects.toThrow('no member that serves has the files')
     await run(open().ctx, planned)
     expect(await listPaths(app, '/app')).toBe('/app /app/a')
+  })
+
+  test('lists the deletions from a member whose logs have no gap', async () => {
+    const { connect, inSession, open, plan, first, waitUntilLogged } = await openScene('debian', 3)
+    const app = await connect()
+    await app.createAll('/app /app/kept /app/a /app/a/x')
+    await writeElsewhere(app)
+    await inSession(({ removeAll }) => removeAll('/app/a'))
+    await writeElsewhere(app)
+    await waitUntilLogged()
+    const middleLogs = parseDataFileNames(listDataFiles(first)).logs.slice(1, -2)
+    const wasDown = { zk1: remove(middleLogs.map(({ file }) => file)) }
+
+    const { next } = await refusalOf(plan(open(wasDown).ctx, { only: 'path:/app' }))
+
+    expect(next.map(String)).toEqual([expect.stringMatching(/^2 znodes in \/app\/a at /)])
   })
 
   test("takes a backup's files where the members' don't reach back, and says what is missing", async () => {
