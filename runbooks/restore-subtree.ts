@@ -18,6 +18,8 @@ import { keepVolumesParts, volumesKeptGates } from './volumes.ts'
 export interface RestoreSubtreeOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
+  /** Those of them whose ZooKeeper is down. Writes through the API need only a quorum. */
+  readonly downMasters?: readonly NodeName[]
   readonly restore: SubtreeRestore
   /** The number of znodes in the subtree. */
   readonly size?: { readonly backedUp: number; readonly live: number }
@@ -55,7 +57,7 @@ const znodesPerSecond = 1000
 const getPassSeconds = (znodeCount = 0): number => Math.floor(znodeCount / znodesPerSecond)
 
 export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPlan {
-  const { cluster, masters, restore, timeouts, volumes, stop, awaited, service, size } = options
+  const { cluster, masters, downMasters = [], restore, timeouts, volumes, stop, awaited, service, size } = options
   const { path, into, source, deletion } = restore
   const subject = service ? `the service ${service}` : into === path ? path : `${path} into ${into}`
   const compareSeconds = getPassSeconds(size && Math.max(size.backedUp, size.live))
@@ -93,7 +95,11 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [
-        zookeeperQuorumGate(masters, timeouts.cluster),
+        zookeeperQuorumGate(
+          masters.filter(name => !downMasters.includes(name)),
+          timeouts.cluster,
+          downMasters,
+        ),
         // A new leader would go on with it, and with its definition of the app.
         ...(restore.app && stop ? [noDeploymentsGate(timeouts.cluster, [restore.app.id])] : []),
       ]),

@@ -12,7 +12,11 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { isEnsemble } from '../../../cluster/context/kind.ts'
 import { compareMembersAtPath } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
-import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
+import {
+  fetchZookeeperState,
+  findOldestZookeeperVersion,
+  StrayServerError,
+} from '../../../cluster/discovery/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
 import { findPathWithoutChroot } from '../../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
@@ -25,6 +29,7 @@ import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '.
 import { suggestUndelete } from '../../../plan/facts/undelete.ts'
 import { defaultMaxBufferBytes } from '../../../plan/facts/zookeeper-server.ts'
 import type { Note } from '../../../plan/notes.ts'
+import type { NodeName } from '../../../plan/types.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
@@ -238,6 +243,8 @@ export async function planSubtreeRestoreFrom(
     ...schedulers,
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
+    // Schedulers must be stopped on every master.
+    downMasters: schedulers.stop ? [] : await findMastersWithoutZookeeper(ctx),
     restore,
     size: { backedUp: wanted.znodes.size, live: difference.liveTree.znodeCount },
     service,
@@ -253,6 +260,18 @@ export async function planSubtreeRestoreFrom(
     stoppedApps: applications.stoppedApps,
   })
   return addVolumeNotes(app ? plan : addApplicationNotes(plan, applications), schedulers.volumes)
+}
+
+/** A server that runs apart from the others is not among them, so that it still stops the run. */
+async function findMastersWithoutZookeeper(ctx: ClusterContext): Promise<readonly NodeName[]> {
+  const isDown = (name: NodeName) =>
+    fetchZookeeperState(ctx, name).then(
+      () => false,
+      (error: unknown) => !(error instanceof StrayServerError),
+    )
+  const names = listMasterNames(ctx)
+  const answers = await Promise.all(names.map(isDown))
+  return answers.every(Boolean) ? [] : names.filter((_, index) => answers[index])
 }
 
 /** An undelete loses nothing, so it comes before every way that accepts a loss. */

@@ -36,7 +36,7 @@ export function describeUndoneDeletion(undone: UndoneDeletion): readonly Note[] 
   const { deletion, znodes, backup } = undone
   const files = backup === undefined ? `the files of ${znodes.node}` : `backup ${backup} and the logs of ${znodes.node}`
   return [
-    changeNote(`Undoes the deletion of ${formatDeletion(deletion)}.`),
+    alsoInReport(changeNote(`Undoes the deletion of ${formatDeletion(deletion)}.`)),
     `The znodes come from ${files}.`,
     ...describeWhatIsMissing(undone).map(alsoInReport),
     ...describeOtherDeletions(undone),
@@ -64,6 +64,9 @@ function describeWhatIsMissing({ path, deletion, znodes, backup }: UndoneDeletio
   return notes
 }
 
+/** A recursive delete that was interrupted is repeated in a new session, usually within this time. */
+const retryWithinMs = 5 * 60_000
+
 function describeOtherDeletions({ path, deletion, history }: UndoneDeletion): readonly Note[] {
   const notes: Note[] = []
   const removedTop = znodeKeyToPath(deletion.removedTop ?? '')
@@ -87,5 +90,13 @@ function describeOtherDeletions({ path, deletion, history }: UndoneDeletion): re
   const larger = listLargeDeletions(others.filter(({ znodeCount }) => znodeCount > deletion.znodeCount))
   for (const other of larger)
     notes.push(alsoInReport(prefixSuggestion('A larger deletion took ', suggestUndeleting(path, other))))
+
+  const isJustBefore = ({ lastZxid, lastTimeMs }: Deletion) =>
+    lastZxid < deletion.firstZxid && deletion.firstTimeMs - lastTimeMs < retryWithinMs
+  const [earlier] = listLargeDeletions(others.filter(other => isJustBefore(other) && !larger.includes(other)))
+  if (earlier)
+    notes.push(
+      alsoInReport(prefixSuggestion('Shortly before, another deletion took ', suggestUndeleting(path, earlier))),
+    )
   return notes
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { onTestFinished, vi } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
-import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
+import { nothingListensError, ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../../src/clients/ssh/host.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { parseSrvr } from '../../../../src/clients/zookeeper/session/four-letter.ts'
@@ -92,7 +92,9 @@ export async function startMembers(options: Partial<EnsembleOptions> = {}) {
             })(),
           ),
         async connect() {
-          const socket = await member.connect(hangLimitMs)
+          const socket = await member.connect(hangLimitMs).catch(() => {
+            throw nothingListensError(member.name, '127.0.0.1', member.port)
+          })
           const write = socket.write.bind(socket)
           socket.write = (bytes: Buffer, ...rest: never[]) => {
             socket.write = write

@@ -1,8 +1,11 @@
 // @module-tag heavy
 // Which deletion `--undelete` undoes, and what it does where the members' files don't reach back.
 import { describe, expect, test, vi } from 'vitest'
+import { fetchZookeeperState } from '../../../../../src/cluster/discovery/zookeeper-server.ts'
 import { parseDataFileNames } from '../../../../../src/formats/zookeeper/choose-files.ts'
+import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
+import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
@@ -39,7 +42,9 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     expect(await listPaths(app, '/app')).toBe('/app /app/a /app/a/x /app/b /app/new')
     expect(notesOf(plan)).toMatch(/^Undoes the deletion of 4 znodes in \/app at 20\d\d-.* UTC, by session 0x\w+\.$/m)
     expect(reportTexts(plan)).toEqual([
+      expect.stringMatching(/^Undoes the deletion of /),
       'This does not undo the later deletion of 1 znode in /app/gone.',
+      expect.stringMatching(/^Shortly before, another deletion took 1 znode in \/app\/old .* --undelete --at 0x/),
       'Created again with other data or ACLs, and kept: 1 znode (/app/b). To undo that too, add --how overwrite.',
     ])
   })
@@ -54,7 +59,11 @@ describe('an undelete', unless(ensembleUnavailable), () => {
 
     const again = await undelete('/app')
 
-    expect(reportTexts(again)).toEqual(['Nothing that it took is missing.'])
+    expect(reportTexts(again)).toEqual([
+      expect.stringMatching(/^Undoes the deletion of /),
+      expect.stringMatching(/^Shortly before, another deletion took 1 znode in \/app\/d /),
+      'Nothing that it took is missing.',
+    ])
   })
 
   test('with overwrite sets back the deleted znodes, and not their parents', async () => {
@@ -136,6 +145,23 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     expect(await listPaths(app, '/app')).toBe('/app /app/a')
   })
 
+  test('needs only a quorum', async () => {
+    const { inSession, open, run, members, waitUntilLogged } = await openScene('debian', 3)
+    await inSession(({ createAll }) => createAll('/app /app/a'))
+    await inSession(({ removeAll }) => removeAll('/app'))
+    await waitUntilLogged()
+    const modes = await Promise.all(members.map(({ name }) => fetchZookeeperState(open().ctx, name)))
+    await members[modes.findIndex(({ mode }) => mode === 'follower')]?.kill()
+
+    const planned = await planRestore(open().ctx, undefined, { only: 'path:/app', how: 'merge', undelete: true })
+
+    const quorum = planned.stages[0]?.parts[0]
+    expect(await gateChecks['zookeeper-quorum'](quorum.check, open().ctx, stepContext.signal)).toMatchObject({
+      well: true,
+    })
+    await run(open().ctx, planned)
+  })
+
   test('lists the deletions from a member whose logs have no gap', async () => {
     const { connect, inSession, open, plan, first, waitUntilLogged } = await openScene('debian', 3)
     const app = await connect()
@@ -183,6 +209,7 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     expect(await listPaths(app, '/app')).toBe('/app /app/changed /app/late /app/old')
     expect((await app.read('/app')).get('/app/changed')?.data).toBe('newest')
     expect(reportTexts(plan)).toEqual([
+      expect.stringMatching(/^Undoes the deletion of /),
       expect.stringMatching(/^No log has the time from .* is missing/),
       'NOT restored, because they were created in that time: 1 znode (/app/in-the-gap).',
     ])
