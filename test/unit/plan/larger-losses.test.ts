@@ -157,6 +157,8 @@ const kinds = {
       judgeTasks(agentsWithTasks(size), {
         zookeeper: { clusterId: 'c1', marathonFrameworkId: 'M', appIds: [], tasks: new Set(), writtenAt: 0 },
         isOfSurvivor: true,
+        isNewest: true,
+        lostAgentIds: [],
         backupTaskIds: new Set(),
         outOfService: [],
       }).risks,

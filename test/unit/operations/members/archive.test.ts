@@ -117,7 +117,7 @@ const sha512 = 'ab'.repeat(64)
 
 test.each([
   [{}, 'Say which version'],
-  [{ to: '3.9' }, '--to takes a version such as 3.9.5'],
+  [{ to: '3.9' }, '--to takes a version such as 3.9.7'],
   [{ to: '3.9.5' }, 'Say how 3.9.5 is installed'],
   [{ to: '3.9.5', archive: 'zk.tgz', sha512: 'abc' }, '128 hexadecimal digits'],
   [{ to: '3.9.5', archive: 'https://ann:sesame@mirror.example/zk.tgz', sha512 }, 'has a login or a query'],
