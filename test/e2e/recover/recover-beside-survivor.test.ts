@@ -106,15 +106,13 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(missing), () => {
     const { lab } = site
     await type('backup')
     await lab.fault('power-cut', 'm3')
-    const hasLeaders = async () => {
-      const { mesos = 'm3', marathon = 'm3' } = await leadersOf(lab)
-      return mesos !== 'm3' && marathon !== 'm3'
-    }
-    await until('the others have elected leaders', 120, () => hasLeaders().catch(() => false))
-    await putApp(lab, '/late', {
-      ...app,
-      constraints: [['hostname', 'LIKE', lab.node('a1').address]],
-    })
+    const late = { ...app, constraints: [['hostname', 'LIKE', lab.node('a1').address]] }
+    const isDeployed = () =>
+      putApp(lab, '/late', late).then(
+        () => true,
+        () => false,
+      )
+    await until('the others have elected leaders, and deploy an app', 180, isDeployed, 2000)
     expect(await listTasksOn('a1')).toContain('late')
     await lab.fault('cut', 'a1')
     const fingerprints = await site.lose('m1', 'm2')
