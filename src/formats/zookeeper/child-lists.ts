@@ -3,7 +3,7 @@
 import { ByteSpan } from './byte-range.ts'
 import { HashSet } from './hash-set.ts'
 import type { ByteString } from './jute.ts'
-import { ParentTable } from './parent-table.ts'
+import type { LastingZnodeTracker } from './lasting-znodes.ts'
 import { hashPath } from './path-hash.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 import type { TxnBody } from './transaction.ts'
@@ -19,26 +19,25 @@ export interface LongestChildList {
 /** An answer to getChildren2 has a header, the number of names, and a stat (zookeeper.jute). */
 export const emptyChildListBytes = 16 + 4 + 68
 
-/** Each name follows its length. */
-export const countChildEntryBytes = (nameBytes: number): number => 4 + nameBytes
-
-/** Keeps the paths of parents, and hashes of all others. Paths with the same hash count once: about a hundred in a million. */
+/**
+ * The tracker of lasting znodes counts their names already, and must get the same znodes and changes. This one adds the
+ * names that it leaves out: the ephemeral znodes, and those of the server and of dcosctl.
+ */
 export class ChildListTracker {
   /** A snapshot already has some of the changes in its logs, and those must not count twice. */
   readonly #existing = new HashSet()
-  readonly #parents: ParentTable
+  readonly #lasting: LastingZnodeTracker
   /** Before 3.6, the end of a session does not name the znodes that it deletes. */
   readonly #ephemeralsBySession = new Map<bigint, Set<ByteString>>()
 
-  constructor(parents = new ParentTable()) {
-    this.#parents = parents
+  constructor(lasting: LastingZnodeTracker) {
+    this.#lasting = lasting
   }
 
-  /** @param parentIndex saves a search, if the caller has made that already */
-  add(znode: SnapshotZnode, parentIndex?: number): void {
-    this.#add(znode.path, parentIndex)
+  add(znode: SnapshotZnode): void {
     const session = znode.isOwned ? getClientVisibleOwner(znode.ephemeralOwner, '3.6') : 0n
     if (session !== 0n) this.#addEphemeral(session, znode.key)
+    if (session !== 0n || this.#lasting.isOwnPath(znode.bytes, znode.pathStart, znode.pathEnd)) this.#add(znode.path)
   }
 
   /** `session` is the one that made the change. */
@@ -48,10 +47,12 @@ export class ChildListTracker {
         if (change.subChanges.some(({ kind }) => kind === 'error')) return
         for (const subChange of change.subChanges) this.apply(subChange, session)
         return
-      case 'create':
-        this.#add(change.path)
-        if (change.lifetime.kind === 'ephemeral') this.#addEphemeral(session, change.path.latin1())
+      case 'create': {
+        const { path, lifetime } = change
+        if (lifetime.kind === 'ephemeral') this.#addEphemeral(session, path.latin1())
+        if (lifetime.kind === 'ephemeral' || this.#lasting.isOwnPath(path.bytes, path.start, path.end)) this.#add(path)
         return
+      }
       case 'delete':
         this.#delete(change.path)
         this.#ephemeralsBySession.get(session)?.delete(change.path.latin1())
@@ -64,29 +65,28 @@ export class ChildListTracker {
   }
 
   get longest(): LongestChildList {
-    const parents = this.#parents
+    const { parents } = this.#lasting
     let longest = 0
     for (let index = 1; index < parents.size; index++)
       if (parents.count(index, 'entryBytes') > parents.count(longest, 'entryBytes')) longest = index
     return { key: parents.getPath(longest), answerBytes: emptyChildListBytes + parents.count(longest, 'entryBytes') }
   }
 
-  #add({ bytes, start, end, lastSlash }: ByteSpan, parentIndex?: number): void {
+  #add({ bytes, start, end, lastSlash }: ByteSpan): void {
     const isRoot = end - start <= 1
     if (isRoot || !this.#existing.add(hashPath(bytes, start, end))) return
 
-    const parent = parentIndex ?? this.#parents.findOrAdd(bytes, start, lastSlash)
-    this.#parents.addEntryBytes(parent, countChildEntryBytes(end - lastSlash - 1))
+    const { parents } = this.#lasting
+    parents.countChildName(parents.findOrAdd(bytes, start, lastSlash), end - lastSlash - 1, 1)
   }
 
   #delete({ bytes, start, end, lastSlash }: ByteSpan): void {
     const pathHash = hashPath(bytes, start, end)
     if (!this.#existing.has(pathHash)) return
     this.#existing.delete(pathHash)
-    this.#parents.addEntryBytes(
-      this.#parents.findOrAdd(bytes, start, lastSlash),
-      -countChildEntryBytes(end - lastSlash - 1),
-    )
+
+    const { parents } = this.#lasting
+    parents.countChildName(parents.findOrAdd(bytes, start, lastSlash), end - lastSlash - 1, -1)
   }
 
   #addEphemeral(session: bigint, key: ByteString): void {

@@ -91,7 +91,7 @@ async function decodeInOrder(
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
   const lasting = new LastingZnodeTracker()
-  const childLists = new ChildListTracker(lasting.parents)
+  const childLists = new ChildListTracker(lasting)
   for await (const { file, mtimeMs, chunks: entryChunks } of files) {
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
@@ -100,8 +100,12 @@ async function decodeInOrder(
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
       snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const verifiedSnapshot = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression), znode =>
-          childLists.add(znode, lasting.add(znode)),
+        const verifiedSnapshot = await checkSnapshot(
+          decompressSnapshot(entryChunks, snapshotFile.compression),
+          znode => {
+            lasting.add(znode)
+            childLists.add(znode)
+          },
         )
         const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
         const digestZxid = seal.digestZxid ?? 0n

@@ -72,14 +72,11 @@ export class LastingZnodeTracker {
     this.#ownRoots = [dcosctlZnodePath, ...(chroot === '' ? ['/zookeeper'] : [])].map(path => Buffer.from(path))
   }
 
-  /** Returns the index of its parent, if it has searched for that. */
-  add(znode: SnapshotZnode): number | undefined {
+  add(znode: SnapshotZnode): void {
     const { bytes, pathStart, pathEnd, isOwned } = znode
-    if (!isOwned || getClientVisibleOwner(znode.ephemeralOwner, '3.6') === 0n)
-      return this.#add(bytes, pathStart, pathEnd, isOwned)
-
-    this.#addEphemeral(bytes, pathStart, pathEnd)
-    return undefined
+    const isEphemeral = isOwned && getClientVisibleOwner(znode.ephemeralOwner, '3.6') !== 0n
+    if (isEphemeral) this.#addEphemeral(bytes, pathStart, pathEnd)
+    else this.#add(bytes, pathStart, pathEnd, isOwned)
   }
 
   apply(change: TxnBody): void {
@@ -135,18 +132,19 @@ export class LastingZnodeTracker {
     }
   }
 
-  #isOwnPath(bytes: Uint8Array, start: number, end: number): boolean {
+  /** True for the root, and for the znodes of the server and of dcosctl. */
+  isOwnPath(bytes: Uint8Array, start: number, end: number): boolean {
     for (const root of this.#ownRoots) if (isAtOrBelowRoot(bytes, start, end, root)) return true
     return end - start <= 1
   }
 
   #addEphemeral(bytes: Buffer, start: number, end: number): void {
-    if (!this.#isOwnPath(bytes, start, end))
+    if (!this.isOwnPath(bytes, start, end))
       this.parents.noteEphemeral(this.parents.findOrAdd(bytes, start, findLastSlash(bytes, start, end)))
   }
 
-  #add(bytes: Buffer, start: number, end: number, expires: boolean): number | undefined {
-    if (this.#isOwnPath(bytes, start, end)) return undefined
+  #add(bytes: Buffer, start: number, end: number, expires: boolean): void {
+    if (this.isOwnPath(bytes, start, end)) return
     const pathHash = hashPath(bytes, start, end)
     const lastSlash = findLastSlash(bytes, start, end)
     if (lastSlash === start) this.topLevel.add(bytes.toString('latin1', start, end))
@@ -154,13 +152,12 @@ export class LastingZnodeTracker {
     if (mayBeMarker && markerNames.has(bytes.toString('latin1', lastSlash + 1, end)))
       this.possibleMarkers.add(bytes.toString('latin1', start, end))
 
-    if (!this.#lasting.add(pathHash)) return undefined
+    if (!this.#lasting.add(pathHash)) return
     if (expires) this.#expiring.add(pathHash)
-    if (endsInSequenceNumber(bytes, start, end)) return undefined
 
     const parent = this.parents.findOrAdd(bytes, start, lastSlash)
-    this.parents.addChildren(parent, 1, expires)
-    return parent
+    this.parents.countChildName(parent, end - lastSlash - 1, 1)
+    if (!endsInSequenceNumber(bytes, start, end)) this.parents.addChildren(parent, 1, expires)
   }
 
   /** Returns false if there was no such znode. */
@@ -173,9 +170,10 @@ export class LastingZnodeTracker {
     const expires = this.#expiring.has(pathHash)
     this.#lasting.delete(pathHash)
     if (expires) this.#expiring.delete(pathHash)
-    if (endsInSequenceNumber(bytes, start, end)) return true
 
-    this.parents.addChildren(this.parents.findOrAdd(bytes, start, lastSlash), -1, expires)
+    const parent = this.parents.findOrAdd(bytes, start, lastSlash)
+    this.parents.countChildName(parent, end - lastSlash - 1, -1)
+    if (!endsInSequenceNumber(bytes, start, end)) this.parents.addChildren(parent, -1, expires)
     return true
   }
 }

@@ -21,6 +21,9 @@ const rowLength = 8
 
 type Count = 'children' | 'expiringChildren' | 'ephemeralsEver' | 'entryBytes'
 
+/** In an answer, each name follows its length. */
+export const countChildEntryBytes = (nameBytes: number): number => 4 + nameBytes
+
 /** The root has the index 0 and the path ''. Each other parent has a higher index than its own parent. */
 export class ParentTable {
   size = 0
@@ -75,8 +78,9 @@ export class ParentTable {
     if (expire) this.#add(index, fields.expiringChildren, change)
   }
 
-  addEntryBytes(index: number, change: number): void {
-    this.#add(index, fields.entryBytes, change)
+  /** `change` is 1 for a child that is new, and -1 for one that is gone. */
+  countChildName(index: number, nameBytes: number, change: 1 | -1): void {
+    this.#add(index, fields.entryBytes, change * countChildEntryBytes(nameBytes))
   }
 
   noteEphemeral(index: number): void {

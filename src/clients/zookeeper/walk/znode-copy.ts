@@ -4,13 +4,10 @@
 import { OperationError } from '../../../base/errors.ts'
 import type { Suggestion } from '../../../base/text/suggestion.ts'
 import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
-import {
-  countChildEntryBytes,
-  emptyChildListBytes,
-  type LongestChildList,
-} from '../../../formats/zookeeper/child-lists.ts'
+import { emptyChildListBytes, type LongestChildList } from '../../../formats/zookeeper/child-lists.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { LastingZnodeTracker, type SeenZnode } from '../../../formats/zookeeper/lasting-znodes.ts'
+import { countChildEntryBytes } from '../../../formats/zookeeper/parent-table.ts'
 import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'

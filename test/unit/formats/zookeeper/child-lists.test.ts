@@ -8,6 +8,7 @@ import { ByteSpan } from '../../../../src/formats/zookeeper/byte-range.ts'
 import { ChildListTracker } from '../../../../src/formats/zookeeper/child-lists.ts'
 import { parseDataFileNames } from '../../../../src/formats/zookeeper/choose-files.ts'
 import { decodeZookeeperFiles } from '../../../../src/formats/zookeeper/decode-archive.ts'
+import { LastingZnodeTracker } from '../../../../src/formats/zookeeper/lasting-znodes.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import type { TxnBody } from '../../../../src/formats/zookeeper/transaction.ts'
 import { unless } from '../../../utils/needs.ts'
@@ -37,10 +38,13 @@ test.each<[string, TxnBody, number]>([
   ['the end of a session', { kind: 'closeSession', paths: [span('/queue/b')] }, 1],
   ['the end of a session on 3.4, which names no znodes', { kind: 'closeSession', paths: null }, 1],
 ])('a list has the right size after %s', (_what, change, childCount) => {
-  const tracker = new ChildListTracker()
-  for (const earlier of [create('/queue/a'), create('/queue/b', 'ephemeral')]) tracker.apply(earlier, 7n)
+  const lasting = new LastingZnodeTracker()
+  const tracker = new ChildListTracker(lasting)
 
-  tracker.apply(change, 7n)
+  for (const each of [create('/queue/a'), create('/queue/b', 'ephemeral'), change]) {
+    lasting.apply(each)
+    tracker.apply(each, 7n)
+  }
 
   expect(tracker.longest).toEqual({ key: '/queue', answerBytes: 88 + 5 * childCount })
 })
