@@ -3,7 +3,6 @@
 import { statSync } from 'node:fs'
 import { constants, enableCompileCache } from 'node:module'
 import { join } from 'node:path'
-import { moveGlobalFlags } from './global-flags.js'
 import { guardOutput } from './guard-output.js'
 
 // First of all: until here, SIGHUP ends Node even under nohup. See src/base/nohup.ts.
@@ -31,7 +30,9 @@ process.env.OCLIF_DISABLE_ENGINE_WARNING = '1'
 
 const { handle, run } = await import('@oclif/core')
 guardOutput()
-const typed = moveGlobalFlags(process.argv.slice(2))
+const words = process.argv.slice(2)
+const beginsWithFlag = words.length > 1 && words[0].startsWith('--')
+const typed = beginsWithFlag ? (await import('./global-flags.js')).moveGlobalFlags(words) : words
 const args = typed[0] === 'help' ? [...typed.slice(1).filter(word => !word.startsWith('-')), '--help'] : typed
 // Not oclif's `execute`: it waits for stdout to drain, and fails if the reader is slow or gone.
 await run(args, import.meta.url).catch(handle)

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startBookies } from '../../lab/applications/bookkeeper.ts'
 import { startKafka } from '../../lab/applications/kafka.ts'
-import { startSolr } from '../../lab/applications/solr.ts'
+import { solrHome, startSolr } from '../../lab/applications/solr.ts'
 import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { zkCli } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
@@ -96,11 +96,13 @@ describe(
       await kafka.stop()
     })
 
-    test('below Solr', async () => {
+    test('below Solr, which deletes its cores if it runs meanwhile', async () => {
       const solr = await startSolr(ensemble, 'zk2')
+      const listCores = () => onNode(site.lab, 'zk2', `ls ${solrHome}`)
       await solr.create('old')
       await succeeds(operator, 'backup')
       await solr.create('new')
+      await solr.stop()
       await deleteAndSnapshot('/solr/collections')
 
       await followAdvice(() => solr.stop())
@@ -108,6 +110,11 @@ describe(
 
       const counts = () => Promise.all(['old', 'new'].map(name => solr.count(name))).catch(String)
       await expect.poll(counts, { timeout: 90_000, interval: 1000 }).toEqual([1, 1])
+
+      await deleteAndSnapshot('/solr/collections')
+      await expect.poll(listCores, { timeout: 60_000, interval: 1000 }).not.toContain('_replica_')
+
+      expect(await followAdvice(() => solr.stop())).toMatch(/2 cores again \(new_\w+, old_\w+\).* may have deleted/)
     })
   },
 )
