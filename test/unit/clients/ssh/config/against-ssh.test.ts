@@ -34,7 +34,7 @@ function namedLine(message: string): string {
 
 /** The keywords whose values are compared, and those that say nothing about route, login or host key. */
 const accountedFor =
-  /^(host|hostname|user|port|identit.*|certificatefile|.*knownhostsfile|hostkeyalias|addressfamily|proxy.*|forwardagent|sendenv|updatehostkeys)$/
+  /^(host|hostname|user|port|identit.*|certificatefile|.*knownhostsfile|revokedhostkeys|hostkeyalias|addressfamily|proxy.*|forwardagent|sendenv|updatehostkeys)$/
 
 function expectSameSettings(config: string, { destination }: GeneratedConfig, ours: SshHostSettings, dump: SshDump) {
   const defaults = dumpSshConfig('/dev/null', destination)
@@ -48,6 +48,7 @@ function expectSameSettings(config: string, { destination }: GeneratedConfig, ou
     identityAgent: paths([ours.identityAgent]),
     userKnownHostsFiles: paths(ours.userKnownHostsFiles),
     globalKnownHostsFiles: paths(ours.globalKnownHostsFiles),
+    revokedKeysFile: ours.revokedKeysFile,
     hostKeyAlias: ours.hostKeyAlias,
     addressFamily: ours.addressFamily,
   }).toEqual({
@@ -57,6 +58,7 @@ function expectSameSettings(config: string, { destination }: GeneratedConfig, ou
     identityAgent: paths(set('identityagent')),
     userKnownHostsFiles: paths(set('userknownhostsfile')),
     globalKnownHostsFiles: paths(set('globalknownhostsfile')),
+    revokedKeysFile: set('revokedhostkeys')?.[0],
     hostKeyAlias: set('hostkeyalias')?.[0],
     addressFamily: { inet: 4, inet6: 6 }[set('addressfamily')?.[0] ?? ''],
   })
