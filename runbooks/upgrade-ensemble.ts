@@ -100,11 +100,7 @@ export function buildEnsembleUpgradePlan(
 }
 
 const remindOfVersion = (version: string): Note =>
-  alsoInReport(
-    changeNote(
-      `If Ansible or Puppet installs ZooKeeper, change the version there to ${version}. Otherwise its next run undoes this.`,
-    ),
-  )
+  alsoInReport(changeNote(`If Ansible or Puppet installs ZooKeeper, change the version there to ${version}.`))
 
 /** Configuration management may put the old release back while the run lasts, or while it is paused. */
 const upgradeLastsGate = ({ allMembers, to, timeouts }: EnsembleUpgradeOptions, onlyReports = false): Gate<Check> =>

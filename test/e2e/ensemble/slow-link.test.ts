@@ -39,7 +39,8 @@ test(
     expect(countRequests(backup.output)).toEqual({ scripts: 8, srvr: 6, sessions: 1 })
     expect(Number(await onNode(lab, 'zk1', 'grep -c USER=root /var/log/sudo-calls'))).toBeLessThanOrEqual(5)
     const check = await measure('dcosctl check --verbose || [ $? = 3 ]')
-    expect(countRequests(check.output)).toEqual({ scripts: 6, srvr: 3, sessions: 1 })
+    // Four of the scripts are those of `next-release`: for the process, the unit, and two class paths.
+    expect(countRequests(check.output)).toEqual({ scripts: 10, srvr: 3, sessions: 1 })
     expect((await measure('dcosctl restore latest --only zookeeper --confirm lab')).megabytes).toBeLessThan(3.5)
   },
 )
