@@ -12,8 +12,9 @@ Without a terminal, as in cron, only warnings and failures are printed. The resu
 ${formatExitCodeHelp({
   CHECK_FAILED: 'it is kept, but incomplete, unsigned or suspect; or a store lacks one',
   FAILED: 'there is no new backup; earlier ones are unchanged',
-  SKIPPED: 'skipped because another run is active',
+  SKIPPED: 'skipped, as you asked, because another run is active',
   REFUSED: 'refused before it began; there is no new backup',
+  LOCKED: 'another run is active, and you did not ask to skip or wait',
 })}`
   static override examples = [
     '<%= config.bin %> backup',
@@ -52,6 +53,17 @@ ${formatExitCodeHelp({
     unattended: Flags.boolean({
       description: 'for cron: never ask, and skip if the previous backup is still running',
     }),
+    upkeep: Flags.boolean({
+      description: 'with --unattended: afterwards prune, and verify one old backup; at most once a day',
+      dependsOn: ['unattended'],
+      exclusive: ['store'],
+    }),
+    'no-prune-in': Flags.string({
+      description: 'with --upkeep: never prune this store',
+      helpValue: 'NAME',
+      multiple: true,
+      dependsOn: ['upkeep'],
+    }),
     'probe-stores': Flags.boolean({
       description: 'with --unattended --plan: also write and delete a test object in each store',
       dependsOn: ['plan', 'unattended'],
@@ -88,6 +100,7 @@ ${formatExitCodeHelp({
       skipIfBusy: flags['skip-if-busy'],
       waitIfBusy: flags['wait-if-busy'],
       startWithin: flags['start-within'],
+      unprunedStores: flags['no-prune-in'],
       probesStores: flags['probe-stores'],
       nextStartMs: flags['next-start'],
     })

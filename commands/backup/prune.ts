@@ -15,8 +15,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: "a backup failed its read-back, or the newe
     { description: 'Show which backups would be deleted, and why:', command: '<%= config.bin %> backup prune --plan' },
     '<%= config.bin %> backup prune',
     {
-      description: 'Prune every night (a line for crontab):',
-      command: '0 5 * * *  /usr/local/bin/<%= config.bin %> backup prune --quiet --config /home/ops/dcosctl.yaml',
+      description: 'Back up every night, and prune afterwards:',
+      command: "<%= config.bin %> backup schedule --cron '0 4 * * *'",
     },
   ]
   static override flags = {

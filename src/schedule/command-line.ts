@@ -7,6 +7,8 @@ export interface ScheduledCommand {
   /** The maximum start delay, such as `10m`. Undefined if systemd delays the start. */
   readonly maxStartDelay: string | undefined
   readonly waitIfBusy: string | undefined
+  /** The stores in which the trial could not delete. */
+  readonly unprunedStores?: readonly string[]
 }
 
 /**
@@ -17,13 +19,16 @@ export const getScheduledBackupFlags = ({
   configPath,
   maxStartDelay,
   waitIfBusy,
-}: ScheduledCommand): Readonly<Record<string, string | boolean>> => ({
+  unprunedStores = [],
+}: ScheduledCommand): Readonly<Record<string, string | boolean | readonly string[]>> => ({
   config: configPath,
   quiet: true,
   unattended: true,
   'skip-if-busy': waitIfBusy === undefined,
   'wait-if-busy': waitIfBusy ?? false,
   'start-within': maxStartDelay ?? false,
+  upkeep: true,
+  'no-prune-in': unprunedStores,
   // Nobody watches the output of a scheduled backup.
   json: false,
   plan: false,
@@ -43,7 +48,8 @@ export const buildScheduledArgv = (scheduledCommand: ScheduledCommand): readonly
   'backup',
   ...Object.entries(getScheduledBackupFlags(scheduledCommand)).flatMap(([flagName, flagValue]) => {
     if (flagValue === false) return []
-    return flagValue === true ? [`--${flagName}`] : [`--${flagName}`, flagValue]
+    if (flagValue === true) return [`--${flagName}`]
+    return [flagValue].flat().flatMap(value => [`--${flagName}`, value])
   }),
 ]
 

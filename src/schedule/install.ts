@@ -3,12 +3,12 @@
 import { existsSync } from 'node:fs'
 import { diff } from 'node:util'
 import { refusedError } from '../base/errors.ts'
-import { suggest } from '../base/text/suggestion.ts'
+import { type ShellCommand, suggest } from '../base/text/suggestion.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { UserAccount } from './account.ts'
 import { getScheduleUnitName, type ScheduleFile } from './files.ts'
 import { findInstalledSchedules } from './installed.ts'
-import type { RenderedSchedule } from './make.ts'
+import { leaveOutPrune, type RenderedSchedule } from './make.ts'
 import { inspectManagedFile } from './managed-file.ts'
 import { assignments, dryRunScheduledCommand } from './rehearse.ts'
 import { isSystemdRunning, runSystemctl } from './systemctl.ts'
@@ -20,46 +20,61 @@ export interface SchedulePromptOptions {
   readonly show: (message: string) => void
 }
 
+interface InstallOptions extends SchedulePromptOptions {
+  readonly describeUpkeep: (undeletableStores: readonly string[]) => string
+  /** The flags that the operator has typed, for the command with `sudo`. */
+  readonly typedFlags: readonly ShellCommand[]
+}
+
+export interface ScheduleInstallation {
+  readonly status: 'installed' | 'was there'
+  readonly files: readonly ScheduleFile[]
+}
+
 /**
- * Shows the changes, tests the backup command, asks for confirmation and installs the schedule.
+ * Tests the backup command, shows the changes, asks for confirmation and installs the schedule.
  * @throws DcosctlError REFUSED, in which case the previous schedule is untouched or has been restored
  */
 export async function installSchedule(
-  renderedSchedule: RenderedSchedule,
+  wanted: RenderedSchedule,
   account: UserAccount,
-  promptOptions: SchedulePromptOptions,
-): Promise<'installed' | 'was there'> {
-  const { facts: metadata } = renderedSchedule.schedule
-  await assertCanInstall(renderedSchedule)
-  const timerControl: SystemdTimer | undefined =
-    metadata.system === 'systemd'
-      ? { timerUnit: `${getScheduleUnitName(metadata.cluster)}.timer`, systemctl: runSystemctl }
+  { confirm, show, describeUpkeep, typedFlags }: InstallOptions,
+): Promise<ScheduleInstallation> {
+  const { facts } = wanted.schedule
+  await assertCanInstall(wanted, typedFlags)
+  const timer: SystemdTimer | undefined =
+    facts.system === 'systemd'
+      ? { timerUnit: `${getScheduleUnitName(facts.cluster)}.timer`, systemctl: runSystemctl }
       : undefined
-  const fileDiffTexts = await Promise.all(renderedSchedule.files.map(describeChange))
-  if (fileDiffTexts.every(fileDiffText => fileDiffText === undefined)) {
-    if (timerControl) await enableTimer(timerControl)
-    return 'was there'
+  await describeChanges(wanted.files) // Refuses somebody else's file before the trial, which may take a while.
+
+  show(`Trying the backup command as cron would run it, as ${account.name} …`)
+  const { warnings, undeletableStores } = await dryRunScheduledCommand(wanted.schedule, account)
+  const { files } = leaveOutPrune(wanted, undeletableStores)
+  const changes = await describeChanges(files)
+  if (changes.length === 0) {
+    if (timer) await enableTimer(timer)
+    return { status: 'was there', files }
   }
-  for (const fileDiff of fileDiffTexts) if (fileDiff !== undefined) promptOptions.show(`${fileDiff.trimEnd()}\n`)
-  promptOptions.show(`Trying the backup command as cron would run it, as ${account.name} …`)
-  const trialWarnings = await dryRunScheduledCommand(renderedSchedule.schedule, account)
-  if (trialWarnings !== '') promptOptions.show(trialWarnings)
-  await confirmByTypingName(
-    metadata.cluster,
-    `Back up ${metadata.cluster} at ${metadata.cron}, as ${account.name}`,
-    promptOptions.confirm,
-  )
-  await writeAndActivateSchedule(renderedSchedule.files, timerControl)
-  return 'installed'
+
+  for (const change of changes) show(`${change.trimEnd()}\n`)
+  show(describeUpkeep(undeletableStores))
+  if (warnings !== '') show(warnings)
+  await confirmByTypingName(facts.cluster, `Back up ${facts.cluster} at ${facts.cron}, as ${account.name}`, confirm)
+  await writeAndActivateSchedule(files, timer)
+  return { status: 'installed', files }
 }
 
-async function assertCanInstall({ schedule: { facts, environment: scheduleEnv } }: RenderedSchedule): Promise<void> {
+async function assertCanInstall(
+  { schedule: { facts, environment: scheduleEnv } }: RenderedSchedule,
+  typedFlags: readonly ShellCommand[],
+): Promise<void> {
   const { HOME: _home, PATH: _path, ...droppedBySudo } = scheduleEnv
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
       suggest`to see what would be installed, add:  --plan`,
-      suggest`to install it:  sudo ${assignments(droppedBySudo)} ${facts.launcher} backup schedule --config ${facts.config} …`,
+      suggest`to install it:  sudo ${assignments(droppedBySudo)} ${facts.launcher} backup schedule --config ${facts.config} ${typedFlags}`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)
@@ -71,6 +86,11 @@ async function assertCanInstall({ schedule: { facts, environment: scheduleEnv } 
       `${facts.cluster} is already scheduled with ${otherSchedule.system}: ${otherSchedule.files.map(({ path }) => path).join(', ')}.`,
       suggest`remove that schedule first:  dcosctl backup schedule remove`,
     )
+}
+
+async function describeChanges(files: readonly ScheduleFile[]): Promise<readonly string[]> {
+  const changes = await Promise.all(files.map(describeChange))
+  return changes.filter(change => change !== undefined)
 }
 
 /**

@@ -100,6 +100,13 @@ export function buildSchedule(
   }
 }
 
+/** Returns the schedule without the prune of these stores. */
+export function leaveOutPrune(rendered: RenderedSchedule, unprunedStores: readonly string[]): RenderedSchedule {
+  if (unprunedStores.length === 0) return rendered
+  const schedule = { ...rendered.schedule, command: { ...rendered.schedule.command, unprunedStores } }
+  return { schedule, files: renderScheduleFiles(schedule) }
+}
+
 function validateMailAddress(mailToText: string | undefined): string | undefined {
   if (mailToText === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(mailToText))
     return mailToText

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
+import { z } from 'zod'
 import { DcosctlError, exitCodes } from '../base/errors.ts'
 import { formatFullList } from '../base/text/format.ts'
 import { suggest } from '../base/text/suggestion.ts'
@@ -13,19 +14,26 @@ import { getNextStarts } from './start-times.ts'
 
 const timeoutMs = 300_000
 
+interface TrialResult {
+  readonly warnings: string
+  /** The stores in which the schedule's account may not delete. */
+  readonly undeletableStores: readonly string[]
+}
+
+const trialOutputSchema = z.object({ undeletableStores: z.array(z.string()) })
+
 /**
- * Runs the schedule's backup command with `--plan`, the way cron would, and lets it write a test object. Returns its
- * warnings.
+ * Runs the schedule's backup command with `--plan`, the way cron would, and lets it write and delete test objects.
  * @throws DcosctlError REFUSED with the output of the command
  */
 export async function dryRunScheduledCommand(
   { command, environment, facts }: Schedule,
   account: UserAccount,
-): Promise<string> {
+): Promise<TrialResult> {
   const nextStartMs = getNextStarts(facts, 1, new Date())[0]?.getTime() ?? 0
-  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --next-start ${nextStartMs} --probe-stores --plan`
-  const { exit, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
-  if (exit === 0) return stderrText.trimEnd()
+  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --next-start ${nextStartMs} --probe-stores --plan --json`
+  const { exit, stdout, said: stderrText } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
+  if (exit === 0) return { warnings: stderrText.trimEnd(), ...trialOutputSchema.parse(JSON.parse(stdout)) }
   const told = stderrText.trimEnd() || 'It printed nothing.'
   const lacking = Object.keys(process.env).filter(name => name.startsWith('AWS_') && !inheritedVariables.includes(name))
   const keptText = inheritedVariables.filter(name => !/proxy|_URL_/i.test(name)).join(', ')
@@ -49,6 +57,7 @@ export async function dryRunScheduledCommand(
 
 interface CommandResult {
   readonly exit: number
+  readonly stdout: string
   /** The command's stderr. */
   readonly said: string
   readonly hasTimedOut: boolean
@@ -68,11 +77,15 @@ export function runShellAsAccount(
   const shellProcess = spawn(program, programArgs, {
     cwd: '/',
     detached: true,
-    stdio: ['ignore', 'ignore', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...environment, SHELL: '/bin/sh', LOGNAME: account.name, USER: account.name },
   })
+  let stdout = ''
   let stderrText = ''
   let hasTimedOut = false
+  shellProcess.stdout.setEncoding('utf8').on('data', (stdoutChunk: string) => {
+    stdout += stdoutChunk
+  })
   shellProcess.stderr.setEncoding('utf8').on('data', (stderrChunk: string) => {
     stderrText += stderrChunk
   })
@@ -82,7 +95,9 @@ export function runShellAsAccount(
     if (shellProcess.pid !== undefined) process.kill(-shellProcess.pid, 'SIGKILL')
   }, timeoutMs)
   shellProcess.on('error', reject)
-  shellProcess.on('close', exitCode => resolve({ exit: exitCode ?? exitCodes.BUG.exit, said: stderrText, hasTimedOut }))
+  shellProcess.on('close', exitCode =>
+    resolve({ exit: exitCode ?? exitCodes.BUG.exit, stdout, said: stderrText, hasTimedOut }),
+  )
   return promise.finally(() => clearTimeout(killTimer))
 }
 

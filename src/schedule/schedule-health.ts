@@ -5,6 +5,8 @@ import { formatAge } from '../cluster/config/duration.ts'
 import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup-command/newest-good.ts'
 import type { PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
 import type { LastBackupRecord } from '../runs/backup-command/record.ts'
+import { findUpkeepFailure, type UpkeepRecord } from '../runs/backup-command/upkeep-record.ts'
+import { type UpkeepTask, upkeepTaskNouns, upkeepTasks } from '../runs/notify/backup-notice.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 import { getPreviousStarts } from './start-times.ts'
 
@@ -39,6 +41,23 @@ export function findLastBackupProblem(
     case 'unknown':
       return undefined
   }
+}
+
+const upkeepSuggestions: Readonly<Record<UpkeepTask, Suggestion>> = {
+  prune: suggest`prune by hand, and see why it fails:  dcosctl backup prune`,
+  verify: suggest`see which backups are damaged:  dcosctl backup verify --all --level stored`,
+}
+
+export function findUpkeepProblems(attempts: UpkeepRecord['attempts'], now: Date): readonly ScheduleProblem[] {
+  const problems: ScheduleProblem[] = []
+  for (const task of upkeepTasks) {
+    const attempt = attempts[task]
+    const failure = attempt && findUpkeepFailure(attempt, now)
+    if (failure === undefined) continue
+    const reason = failure.replaceAll('\n', ' ').replace(/\.$/, '')
+    problems.push({ what: `the last ${upkeepTaskNouns[task]} failed: ${reason}`, next: upkeepSuggestions[task] })
+  }
+  return problems
 }
 
 export interface ScheduleTiming {
@@ -85,12 +104,14 @@ export function findBackupAgeProblem(
  * Detects a backup that never started. Every backup writes a record when it starts, even one that fails or is skipped.
  */
 export function findMissedScheduledBackup(
-  { ended: ending }: LastBackupRecord,
+  last: LastBackupRecord | undefined,
   timing: ScheduleTiming,
   now: Date,
 ): ScheduleProblem | undefined {
   const [lastDueAt] = listDueTimes(timing, now)
-  if (!lastDueAt || !ending || Date.parse(ending.at) >= lastDueAt.getTime()) return undefined
+  if (!lastDueAt) return undefined
+  const wasAtWorkSince = last && (!last.ended || Date.parse(last.ended.at) >= lastDueAt.getTime())
+  if (wasAtWorkSince) return undefined
   const journalArgs = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
     what: `the backup that was due ${lastDueAt.toISOString()} did not start`,

@@ -1,13 +1,14 @@
 // Implements `backup schedule`: shows a schedule, or installs it.
 
 import { refusedError } from '../base/errors.ts'
-import { suggest } from '../base/text/suggestion.ts'
+import { type ShellCommand, suggest, toFlags } from '../base/text/suggestion.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { lookUpAccount } from './account.ts'
 import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
+import { describeUpkeep } from './describe-upkeep.ts'
 import type { ScheduleFile } from './files.ts'
 import { formatSchedulePreview, installSchedule } from './install.ts'
 import { buildSchedule, type ScheduleFlags } from './make.ts'
@@ -58,14 +59,26 @@ export async function setUpSchedule(
     (await warnOfNewKey(keyVariables)) ?? (await warnOfUntrustedKey(file, keyVariables, environment))
   if (signingKeyWarning && !flags.plan) show(signingKeyWarning)
   const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(nextStart => nextStart.toISOString())
-  const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
+  const { status, files } = flags.plan
+    ? { status: 'planned' as const, files: rendered.files }
+    : await installSchedule(rendered, account, {
+        confirm: flags.confirm,
+        show,
+        describeUpkeep: undeletableStores => describeUpkeep(file, undeletableStores),
+        typedFlags: listTypedFlags(flags),
+      })
   if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))
     show(`Warning: ${noCronDaemon.what}.\nNo backup is taken until you ${noCronDaemon.next}`)
   const schedulePathsText = rendered.files.map(scheduleFile => scheduleFile.path).join(', ')
   const byStatus = {
-    planned: formatSchedulePreview(rendered),
+    planned: `${formatSchedulePreview(rendered)}\n${describeUpkeep(file, undefined)}`,
     installed: suggest`Installed ${schedulePathsText}. Check it with:  dcosctl backup schedule show`,
     'was there': `Already installed: ${schedulePathsText}.`,
   }
-  return { text: String(byStatus[status]), json: { status, files: rendered.files, next: nextStarts }, error: undefined }
+  return { text: String(byStatus[status]), json: { status, files, next: nextStarts }, error: undefined }
+}
+
+function listTypedFlags(flags: SetUpFlags): readonly ShellCommand[] {
+  const { cron, system, user, jitter, mail, confirm } = flags
+  return toFlags({ cron, system, user, jitter, 'wait-if-busy': flags['wait-if-busy'], mail, confirm })
 }

@@ -1,9 +1,8 @@
 // Reports a cluster's schedule: whether it works, the next run, and the last.
 
 import { existsSync } from 'node:fs'
-import { stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { DcosctlError, errorMessage } from '../base/errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { formatDuration } from '../base/text/durations.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
@@ -15,22 +14,24 @@ import {
   type NewestBackupLookup,
 } from '../runs/backup-command/newest-good.ts'
 import { computeStaggerSeconds } from '../runs/backup-command/options.ts'
-import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
-import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup-command/record.ts'
+import type { PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
+import type { Attempt, LastBackupRecord } from '../runs/backup-command/record.ts'
+import type { UpkeepRecord } from '../runs/backup-command/upkeep-record.ts'
 import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
 import { getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 import { describeOtherSchedule, findSchedulesByOwner, renameClusterSuggestion } from './owner.ts'
+import { getStateEnvironment, readScheduleResults } from './results.ts'
 import {
   findBackupAgeProblem,
   findLastBackupProblem,
   findMissedScheduledBackup,
+  findUpkeepProblems,
   type ScheduleProblem,
 } from './schedule-health.ts'
 import { findWhyScheduledBackupCannotStart } from './start-failure.ts'
 import { getNextStarts } from './start-times.ts'
-import { getInstalledStateHome } from './state-home.ts'
 import { isUnitActive } from './systemctl.ts'
 
 export interface ScheduleReport {
@@ -41,10 +42,12 @@ export interface ScheduleReport {
     readonly facts: ScheduleMetadata | undefined
     readonly next: readonly string[]
   }[]
-  /** The record of the last backup: null if there was none, or `trouble` if the record can't be read. */
+  /** The record of the schedule's last backup: null if there was none, or `trouble` if the record can't be read. */
   readonly last: LastBackupRecord | null | { readonly trouble: string }
   /** The state of the last backup, or null if it is unknown. */
   readonly lastIs: PreviousBackupState['kind'] | null
+  /** The schedule's last prune and verification. */
+  readonly upkeep: UpkeepRecord['attempts']
   readonly newest: NewestBackupLookup
   /** The reasons why the next backup can't be relied on. Empty if all is well. */
   readonly problems: readonly string[]
@@ -63,21 +66,21 @@ export async function buildScheduleReport(
   now: Date,
   otherSchedule?: InstalledSchedule,
 ): Promise<ScheduleReport> {
-  const { name: clusterName, id } = clusterFile.cluster
+  const { name: clusterName } = clusterFile.cluster
   const readableSchedule = installedSchedules.find(schedule => getScheduleMetadata(schedule))
   const scheduleMetadata = readableSchedule && getScheduleMetadata(readableSchedule)
   const stateHomeEnvironment = readableSchedule ? getStateEnvironment(readableSchedule) : process.env
-  const [lastBackupLookup, { newest: lookup, states: storeStates }, problemsPerSchedule, since] = await Promise.all([
-    lookUpLastBackup(getLastBackupRecordPath(stateHomeEnvironment, clusterName), id, now),
+  const [results, { newest: lookup, states: storeStates }, problemsPerSchedule] = await Promise.all([
+    readableSchedule && readScheduleResults(readableSchedule, now),
     findNewestGoodBackupInAllStores(clusterFile, { ...process.env, ...stateHomeEnvironment }),
     Promise.all(installedSchedules.map(schedule => findScheduleProblems(schedule, now))),
-    readableSchedule && getLastWriteTime(readableSchedule),
   ])
-  const lastBackup = lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup : undefined
-  const dueCutoff = lastBackup?.backupState.kind === 'at work' ? new Date(lastBackup.lastRecord.started) : now
+  const { last = null, since, upkeep = {} } = results ?? {}
+  const lastBackup = last && 'record' in last ? last : undefined
+  const dueCutoff = lastBackup?.state.kind === 'at work' ? new Date(lastBackup.record.started) : now
   const problems = [
     ...(installedSchedules.length === 0 ? [nothingScheduled(clusterName, otherSchedule)] : problemsPerSchedule.flat()),
-    lastBackup && findLastBackupProblem(lastBackup.lastRecord, lastBackup.backupState),
+    lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.state),
     scheduleMetadata && since && findBackupAgeProblem(lookup, { facts: scheduleMetadata, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...storeStates.flatMap(({ problem }) =>
@@ -96,37 +99,13 @@ export async function buildScheduleReport(
         next: nextStartTimes,
       }
     }),
-    last: lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup.lastRecord : lastBackupLookup,
-    lastIs: lastBackup?.backupState.kind ?? null,
+    last: last && 'record' in last ? last.record : last,
+    lastIs: lastBackup?.state.kind ?? null,
+    upkeep,
     newest: lookup,
     problems: problems.map(({ what }) => what),
     next: uniqueSuggestions(problems.map(({ next }) => next)),
   }
-}
-
-type LastBackupLookup =
-  | { readonly lastRecord: LastBackupRecord; readonly backupState: PreviousBackupState }
-  | { readonly trouble: string }
-  | null
-
-async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date): Promise<LastBackupLookup> {
-  try {
-    const lastRecord = await readLastBackupRecord(recordPath, clusterId)
-    if (!lastRecord) return null
-    const backupState = getPreviousBackupState(lastRecord, now)
-    if (backupState.kind !== 'killed') return { lastRecord, backupState }
-    const rereadRecord = await readLastBackupRecord(recordPath, clusterId)
-    if (rereadRecord?.started === lastRecord.started && !rereadRecord.ended) return { lastRecord, backupState }
-    return lookUpLastBackup(recordPath, clusterId, now) // The backup ended between the two reads, so start over.
-  } catch (error) {
-    return { trouble: errorMessage(error) }
-  }
-}
-
-async function getLastWriteTime({ files: scheduleFiles }: InstalledSchedule): Promise<Date> {
-  const existingFiles = scheduleFiles.filter(({ seen }) => seen.kind !== 'absent')
-  const writeTimesMs = await Promise.all(existingFiles.map(async ({ path }) => (await stat(path)).mtimeMs))
-  return new Date(Math.max(...writeTimesMs))
 }
 
 function nothingScheduled(clusterName: string, otherSchedule: InstalledSchedule | undefined): ScheduleProblem {
@@ -156,27 +135,35 @@ async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly 
   return startProblem ? [...problems, startProblem] : problems
 }
 
-/** Returns the setup problems. If there are none, a backup that did not start is reported as a problem by itself. */
+/** Returns the setup problems, or else a backup that did not start; and the failures of the upkeep. */
 export async function findScheduleProblems(
   schedule: InstalledSchedule,
   now: Date,
 ): Promise<readonly ScheduleProblem[]> {
-  const setupProblems = await findSetupProblems(schedule)
+  const [setupProblems, results] = await Promise.all([findSetupProblems(schedule), readScheduleResults(schedule, now)])
   const facts = getScheduleMetadata(schedule)
-  // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
-  if (setupProblems.length > 0 || !facts || process.env.TZ !== undefined) return setupProblems
-  const last = await readLastBackupRecord(
-    getLastBackupRecordPath(getStateEnvironment(schedule), facts.cluster),
-    facts.id,
-  ).catch(() => undefined)
-  const missedProblem = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(schedule) }, now)
-  return missedProblem ? [missedProblem] : []
+  if (!facts || !results) return setupProblems
+
+  const upkeepProblems = findUpkeepProblems(results.upkeep, now)
+  const { last, since } = results
+  // TZ hides the host's time zone, which the schedule follows.
+  const canTellIfMissed = process.env.TZ === undefined && !(last && 'trouble' in last)
+  if (setupProblems.length > 0 || !canTellIfMissed) return [...setupProblems, ...upkeepProblems]
+
+  const missedProblem = findMissedScheduledBackup(last?.record, { facts, since }, now)
+  return missedProblem ? [missedProblem, ...upkeepProblems] : upkeepProblems
 }
 
-const getStateEnvironment = (schedule: InstalledSchedule) => ({ XDG_STATE_HOME: getInstalledStateHome(schedule) })
-
 export function formatScheduleReport(
-  { cluster, installed: installedSchedules, last, lastIs, newest: newestBackupLookup, problems }: ScheduleReport,
+  {
+    cluster,
+    installed: installedSchedules,
+    last,
+    lastIs,
+    upkeep,
+    newest: newestBackupLookup,
+    problems,
+  }: ScheduleReport,
   now: Date,
 ): string {
   const scheduleLines = installedSchedules.flatMap(({ system, files, facts, next: starts }) => [
@@ -186,7 +173,9 @@ export function formatScheduleReport(
   ])
   return [
     ...(scheduleLines.length > 0 ? scheduleLines : [`Nothing is scheduled for ${cluster} on this host.`]),
-    labelled('Last', formatLastBackup(last, lastIs, now)),
+    ...(scheduleLines.length > 0 ? [labelled('Last', formatLastBackup(last, lastIs, now))] : []),
+    ...(upkeep.prune ? [labelled('Prune', formatUpkeep(upkeep.prune, now))] : []),
+    ...(upkeep.verify ? [labelled('Verify', formatUpkeep(upkeep.verify, now))] : []),
     labelled('Newest', formatNewestBackup(newestBackupLookup, now)),
     ...problems.map(problemText => labelled('Problem', problemText)),
   ].join('\n')
@@ -225,12 +214,18 @@ const lastStateLabels: Readonly<Record<PreviousBackupState['kind'], string>> = {
 }
 
 function formatLastBackup(lastBackup: ScheduleReport['last'], lastState: ScheduleReport['lastIs'], now: Date): string {
-  if (!lastBackup) return 'no backup was started here yet'
+  if (!lastBackup) return 'the schedule has not run yet'
   if ('trouble' in lastBackup) return `? ${lastBackup.trouble}`
   const startedText = `started ${formatAge(lastBackup.started, now)} ago`
   if (!lastBackup.ended) return `${startedText}; ${lastStateLabels[lastState ?? 'unknown']}`
   const { code: codeName, exit, what } = lastBackup.ended
   return codeName === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${codeName} (exit ${exit}): ${what}`
+}
+
+function formatUpkeep({ started, ended }: Attempt, now: Date): string {
+  const startedText = `started ${formatAge(started, now)} ago`
+  if (!ended) return `${startedText}; it has not ended`
+  return `${startedText}: ${ended.exit === 0 ? ended.what : 'failed'}`
 }
 
 function formatNewestBackup(newestBackupLookup: NewestBackupLookup, now: Date): string {

@@ -4,7 +4,7 @@ import { BaseCommand, formatExitCodeHelp } from '../../../src/cli/base-command.t
 export default class BackupScheduleShow extends BaseCommand {
   static override summary = 'Show the backup schedule of this host, the next start and the last result.'
   static override description =
-    `Also finds out why a backup might not happen: the installed file was changed, no cron daemon is running, the last backup failed or hangs, or the store has no recent good backup.
+    `Also finds out why a backup might not happen: the installed file was changed, no cron daemon is running, the last backup failed or hangs, or the store has no recent good backup. It also reports a failed prune or verification. A backup that you took by hand is not a result of the schedule.
 
 ${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the schedule" })}`
   static override examples = [

@@ -236,6 +236,8 @@ export const clusterFileSchema = z.strictObject({
       system: z.enum(['cron', 'systemd']).optional(),
       jitter: durationSchema('0s'),
       waitIfBusy: waitSchema.optional(),
+      prune: z.boolean().default(true),
+      verify: z.boolean().default(true),
     })
     .prefault({}),
   notify: z

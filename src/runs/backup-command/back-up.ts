@@ -28,10 +28,10 @@ import { askFirstChecks, formatPlanReadiness } from '../readiness.ts'
 import { startRun } from '../start.ts'
 import { expireBackupRuns } from './expire-runs.ts'
 import { type BackupRunResult, backUpToFirstWorkingStore } from './fail-over.ts'
-import { type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
+import { type BackupNotifier, type BackupNotifyOptions, openBackupNotifier } from './notify-result.ts'
 import { getStartDelaySeconds, parseBusyPolicy, type ScheduledBackupOptions } from './options.ts'
 import { assessAndCopyBackup, type BackupOutcome } from './shortfall.ts'
-import { findLocalProblems, tryScheduledBackup } from './trial.ts'
+import { findLocalProblems, tryScheduledBackup, tryUpkeep } from './trial.ts'
 import { assertCanRunUnattended, findUnreadableFailureAddresses } from './unattended.ts'
 import { createNoActiveRunAssertion, runWhenNotBusy } from './when-not-busy.ts'
 
@@ -43,27 +43,35 @@ export interface BackupCommandOptions extends BackupMethodFlags, ScheduledBackup
   /** With it: when the schedule starts next, in milliseconds since 1970. */
   readonly nextStartMs?: number | undefined
   readonly store?: string | undefined
+  /** Prunes and verifies afterwards, once a day. */
+  readonly upkeep?: boolean | undefined
+  readonly unprunedStores?: readonly string[] | undefined
 }
 
 /** What all attempts of one backup share. */
 interface BackupJob {
   readonly flags: BackupCommandOptions
   readonly busyPolicy: ReturnType<typeof parseBusyPolicy>
-  readonly notifier: Awaited<ReturnType<typeof openBackupNotifier>>
+  readonly notifier: BackupNotifier
   readonly warn: Warn
   /** What was asked while waiting for other runs. Planning uses these answers up. */
   readonly survey: ContextCache
 }
 
+export interface EndedBackup extends BackupOutcome, Pick<BackupNotifier, 'updateMetrics'> {
+  /** Undefined if a complete new backup is in every store. */
+  readonly error: DcosctlError | undefined
+}
+
 /**
- * Does everything that belongs to one backup, in order. `error` is undefined if a complete new backup is in every store.
+ * Does everything that belongs to one backup, in order.
  * @throws the error of a backup that never began
  */
 export async function backUp(
   notifyOptions: BackupNotifyOptions,
   flags: BackupCommandOptions,
   { warn, list: listWarnings }: BackupWarnings,
-): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
+): Promise<EndedBackup> {
   const { file, environment } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
   const delay = pauseUntilSignal(getStartDelaySeconds(flags, file.cluster.id) * 1000)
@@ -84,7 +92,8 @@ export async function backUp(
     const runResult = await withClusterFromFile(file, ctx => runBackup(ctx, job))
     for (const warning of runResult.warnings ?? []) warn(warning, { wasShown: !flags.quiet })
     const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
-    return { ...backupOutcome, error: await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() }) }
+    const error = await notifier.sendResult({ ...backupOutcome, warningTexts: listWarnings() })
+    return { ...backupOutcome, error, updateMetrics: notifier.updateMetrics }
   } catch (error) {
     throw await notifier.sendFailure(toUserFacingError(error))
   } finally {
@@ -171,13 +180,20 @@ function addLostAttempt(error: Error, attempt: RunResult): Error {
 const isStoreEmpty = async (ctx: ClusterContext): Promise<boolean> =>
   (await listBackupFolders(await ctx.store(), ctx.file.cluster.name).catch(() => [])).length === 0
 
+interface BackupPreview {
+  readonly plan: DcosPlan
+  readonly readiness: string
+  /** The stores in which a trial of the upkeep could not delete. */
+  readonly undeletableStores: readonly string[] | undefined
+}
+
 /** Builds the plan. With `--unattended`, it is the trial of a schedule. */
 export async function previewBackup(
   file: ClusterFile,
   flags: BackupCommandOptions,
   environment: NodeJS.ProcessEnv,
   print: (text: string) => void,
-): Promise<{ readonly plan: DcosPlan; readonly readiness: string }> {
+): Promise<BackupPreview> {
   // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not later.
   parseBusyPolicy(flags)
   const nextBackupMs = (flags.nextStartMs ?? 0) + getStartDelaySeconds(flags, file.cluster.id) * 1000
@@ -196,9 +212,10 @@ export async function previewBackup(
         print,
       })
     const readiness = formatPlanReadiness(plan, answers)
-    if (flags.store !== undefined) return { plan, readiness }
+    const undeletableStores = flags.upkeep && flags.probesStores ? await tryUpkeep(ctx, print) : undefined
+    if (flags.store !== undefined) return { plan, readiness, undeletableStores }
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)
-    return { plan: addNotes(plan, copyNotes), readiness }
+    return { plan: addNotes(plan, copyNotes), readiness, undeletableStores }
   })
 }
 

@@ -14,6 +14,7 @@ export async function notifyOfClusterFileMistake(
   error: InvalidClusterFileError,
   environment: NodeJS.ProcessEnv,
   warn: (warning: string) => void,
+  isScheduled: boolean,
 ): Promise<void> {
   const { cluster, notify, proxy } = readNotifyAlone(error.getFileText())
   const now = new Date()
@@ -30,6 +31,7 @@ export async function notifyOfClusterFileMistake(
       started: at,
       process: null,
       ended: { at, exit, code, what },
+      isScheduled,
       lastSuccess: before?.lastSuccess ?? null,
     }).catch(() => warn("Warning: the result of this backup can't be saved on this host."))
   const notice: BackupEndedNotice = {

@@ -4,7 +4,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import { isProcessAlive, readProcessStart } from '../../cluster/lock/process-alive.ts'
-import type { LastBackupRecord } from './record.ts'
+import type { Attempt, LastBackupRecord } from './record.ts'
 
 /** A backup that takes longer counts as hanging, for example on a dead NFS server. */
 export const hungBackupThresholdHours = 24
@@ -16,7 +16,7 @@ export type PreviousBackupState =
   /** The record names no process, because the host has no /proc. */
   | { readonly kind: 'unknown' }
 
-export function getPreviousBackupState({ started, process, ended }: LastBackupRecord, now: Date): PreviousBackupState {
+export function getPreviousBackupState({ started, process, ended }: Attempt, now: Date): PreviousBackupState {
   if (ended) return { kind: 'ended' }
   if (!process) return { kind: 'unknown' }
   const { pid, mark: fingerprint } = process

@@ -10,15 +10,17 @@ import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { probeStore } from '../../cluster/context/store-failures.ts'
-import { getContextForStore } from '../../cluster/context/stores.ts'
+import { getContextForStore, listStoreNames } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listTopLevelSteps } from '../../plan/types.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
+import { mayDeleteBackups } from '../../store/may-delete.ts'
 import { warnOfCertificateEnd } from '../login-certificates.ts'
 import type { FirstAnswers } from '../readiness.ts'
 import { cannotRunUnattendedError } from './unattended.ts'
+import { listPrunedStores } from './upkeep-settings.ts'
 
 /** Finds, without writing, the folders that this account may not write to, and a signing key that it can't use or make. */
 export async function findLocalProblems(
@@ -87,4 +89,29 @@ export async function tryScheduledBackup(
   const absent = listTopLevelSteps(plan).flatMap(({ action }) => (action.do === 'take-backup' ? action.absent : []))
   for (const gap of describeBackupGaps({ backup: 'A backup now exits with 3, because it', absent }))
     print(formatWarningLines(gap))
+}
+
+/**
+ * Says what a prune would delete now. Returns the stores in which this account may not delete, also without a
+ * `retention`, since one may be added later.
+ * @throws DcosctlError USAGE for rules that prune refuses; StoreError
+ */
+export async function tryUpkeep(ctx: ClusterContext, print: (text: string) => void): Promise<readonly string[]> {
+  const undeletableStores: string[] = []
+  for (const name of listStoreNames(ctx)) {
+    const store = await getContextForStore(ctx, name).store()
+    if (!(await mayDeleteBackups(store, ctx.file.cluster))) undeletableStores.push(name)
+  }
+
+  const { planPrune } = await import('../../backup/prune/plan.ts')
+  for (const name of listPrunedStores(ctx.file, undeletableStores)) {
+    const storeCtx = getContextForStore(ctx, name)
+    const { decisions } = await planPrune(storeCtx, new Date())
+    const deletedCount = decisions.filter(({ isKept }) => !isKept).length
+    if (deletedCount === 0) continue
+    const { where } = await storeCtx.store()
+    const warning = `A prune now would delete ${deletedCount} of the ${decisions.length} backups in ${where}.`
+    print(formatWarningLines(warning, { next: [suggest`see which:  dcosctl backup prune --plan`] }))
+  }
+  return undeletableStores
 }

@@ -6,6 +6,14 @@ import type { Suggestion } from '../../base/text/suggestion.ts'
 
 export type NotificationEvent = 'start' | 'success' | 'failure' | 'skipped'
 
+/** What a schedule does once a day after a backup, in its order. */
+export const upkeepTasks = ['prune', 'verify'] as const
+export type UpkeepTask = (typeof upkeepTasks)[number]
+export const upkeepTaskNouns: Readonly<Record<UpkeepTask, string>> = { prune: 'prune', verify: 'verification' }
+
+/** Whether each task has failed the last time. One that the schedule does not do is missing. */
+export type UpkeepFailures = Readonly<Partial<Record<UpkeepTask, boolean>>>
+
 /** A summary of a complete backup, so that it can be reported without reading the store again. */
 export const goodBackupSummarySchema = z.object({
   backup: z.string(),
@@ -40,6 +48,7 @@ export interface BackupStartedNotice {
   /** The previous backup: its metrics remain until this one has finished. */
   readonly previous?: FinishedBackup
   readonly stores?: readonly StoreMetrics[]
+  readonly upkeepFailures?: UpkeepFailures
 }
 
 export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {

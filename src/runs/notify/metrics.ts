@@ -41,6 +41,12 @@ export function formatBackupMetrics(
     ['last_skipped', '1 if it was skipped because another run was active.', ended && Number(ended.exit === skipped)],
     ['last_failed', '1 if it failed.', ended && Number(ended.exit !== 0 && ended.exit !== skipped)],
     ['last_warnings', 'How many warnings it had.', 'code' in notice ? notice.warnings?.length : undefined],
+    ['last_prune_failed', "1 if the schedule's latest prune failed.", toFlag(notice.upkeepFailures?.prune)],
+    [
+      'last_verify_failed',
+      "1 if the schedule's latest verification of an old backup failed.",
+      toFlag(notice.upkeepFailures?.verify),
+    ],
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',
@@ -95,6 +101,7 @@ const storeMetrics: readonly (readonly [
 ]
 
 const skipped = exitCodes.SKIPPED.exit
+const toFlag = (isSet: boolean | undefined): number | undefined => (isSet === undefined ? undefined : Number(isSet))
 const getDurationSeconds = ({ started, finished }: GoodBackupSummary): number =>
   getElapsedSeconds({ started, ended: finished })
 const toEpochSeconds = (isoTime: string | undefined): number | undefined =>

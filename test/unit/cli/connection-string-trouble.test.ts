@@ -218,7 +218,8 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     vi.spyOn(systemd, 'runSystemctl').mockResolvedValue()
     vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
 
-    expect(await installSchedule({ ...made, files }, account, { confirm: 'nightly', show() {} })).toBe('installed')
+    const prompts = { confirm: 'nightly', show() {}, describeUpkeep: () => '', typedFlags: [] }
+    expect(await installSchedule({ ...made, files }, account, prompts)).toMatchObject({ status: 'installed' })
 
     const crontab = await expectRun('backup schedule --system cron --plan', 0, '', env)
     const line = /^0 4 \* \* \* \S+ (.*)$/m.exec(crontab)?.[1] ?? 'false'

@@ -56,7 +56,7 @@ SHELL=/bin/sh
 HOME=/home/dcos
 PATH=/usr/bin:/bin
 MAILTO=ops@example.com
-0 2 * * * dcos /opt/dcosctl/bin/dcosctl backup --config /etc/dcosctl/lab.yaml --quiet --unattended --skip-if-busy --start-within 10m
+0 2 * * * dcos /opt/dcosctl/bin/dcosctl backup --config /etc/dcosctl/lab.yaml --quiet --unattended --skip-if-busy --start-within 10m --upkeep
 `)
 })
 

@@ -3,11 +3,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { toFlags } from '../../../src/base/text/suggestion.ts'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
 import type { Schedule } from '../../../src/schedule/files.ts'
 import { installSchedule } from '../../../src/schedule/install.ts'
 import * as installed from '../../../src/schedule/installed.ts'
 import * as systemd from '../../../src/schedule/systemctl.ts'
+import * as files from '../../../src/schedule/write-files.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 // Nothing here may reach this machine's own systemd or schedules.
@@ -19,9 +21,11 @@ beforeEach(() => {
 })
 afterEach(() => void vi.restoreAllMocks().unstubAllEnvs())
 
-/** @param launcher stands in for dcosctl */
-function setUp(launcherPath: 'true' | 'false', kept = {}) {
+/** @param trial how the script that stands in for dcosctl ends */
+function setUp(trial: 'true' | 'false', kept = {}, undeletableStores: readonly string[] = []) {
   const homeDir = scratch()
+  const launcherPath = join(homeDir, 'dcosctl')
+  writeFileSync(launcherPath, `#!/bin/sh\necho '${JSON.stringify({ undeletableStores })}'\n${trial}\n`, { mode: 0o755 })
   const { username: user, uid, gid } = userInfo()
   const [path, configPath, cron] = [join(homeDir, 'lab.timer'), join(homeDir, 'lab.yaml'), '0 2 * * *']
   const schedule: Schedule = {
@@ -42,15 +46,24 @@ function setUp(launcherPath: 'true' | 'false', kept = {}) {
     mailTo: undefined,
   }
   const made = { schedule, files: [{ path, text: 'our timer' }] }
-  const install = (confirm: string) => installSchedule(made, { name: user, uid, gid, homeDir }, { confirm, show() {} })
+  const prompts = { show() {}, describeUpkeep: () => '', typedFlags: toFlags({ cron }) }
+  const install = (confirm: string) => installSchedule(made, { name: user, uid, gid, homeDir }, { ...prompts, confirm })
   return { path, install }
 }
 
 test('a schedule whose command works is installed', async () => {
   const { path, install } = setUp('true')
 
-  expect(await install('lab')).toBe('installed')
+  expect(await install('lab')).toMatchObject({ status: 'installed' })
   expect(readFileSync(path, 'utf8')).toBe('our timer')
+})
+
+test('the prune is left out of a store in which the trial could not delete', async () => {
+  const write = vi.spyOn(files, 'writeAndActivateSchedule').mockResolvedValue()
+
+  await setUp('true', {}, ['offsite']).install('lab')
+
+  expect(write.mock.calls[0]?.[0][0]?.text).toMatch(/^ExecStart=.* --upkeep --no-prune-in offsite$/m)
 })
 
 test.each([
@@ -81,10 +94,12 @@ test('a failed trial says what its environment lacks, and how a variable gets pa
   })
 })
 
-test('the command for sudo passes on the variables that the schedule keeps', async () => {
+test('the command for sudo passes on the flags, and the variables that the schedule keeps', async () => {
   vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(1000)
 
   await expect(setUp('true', { AWS_PROFILE: 'backup' }).install('lab')).rejects.toMatchObject({
-    next: expect.arrayContaining([expect.stringContaining('sudo AWS_PROFILE=backup true backup schedule')]),
+    next: expect.arrayContaining([
+      expect.stringMatching(/sudo AWS_PROFILE=backup \S+ backup schedule --config \S+ --cron '0 2 \* \* \*'$/),
+    ]),
   })
 })

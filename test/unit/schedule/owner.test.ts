@@ -22,7 +22,9 @@ describe.each(['cron', 'systemd'] as const)('with %s', system => {
   async function host(edit = (text: string) => text) {
     const folder = scratch()
     vi.spyOn(systemd, 'isSystemdRunning').mockReturnValue(false)
-    const install = vi.spyOn(installing, 'installSchedule').mockResolvedValue('installed')
+    const install = vi
+      .spyOn(installing, 'installSchedule')
+      .mockImplementation(async ({ files }) => ({ status: 'installed', files }))
     const found = vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
     async function cluster(fileName: string, id: string) {
       const config = join(folder, fileName)

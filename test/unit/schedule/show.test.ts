@@ -1,8 +1,8 @@
 // Whether a backup: what is scheduled, how the last one ended, and how old the newest good one is.
 
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { dirname, join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
 import { readProcessStart } from '../../../src/cluster/lock/process-alive.ts'
 import {
@@ -10,6 +10,8 @@ import {
   type LastBackupRecord,
   writeLastBackupRecord,
 } from '../../../src/runs/backup-command/record.ts'
+import { type UpkeepRecord, writeUpkeepRecord } from '../../../src/runs/backup-command/upkeep-record.ts'
+import * as cronDaemon from '../../../src/schedule/cron-daemon.ts'
 import { addChecksumAndMetadataHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
 import { findMissedScheduledBackup } from '../../../src/schedule/schedule-health.ts'
 import { buildScheduleReport, formatScheduleReport, scheduleProblemsError } from '../../../src/schedule/show.ts'
@@ -18,6 +20,13 @@ import { scratch } from '../../utils/scratch.ts'
 import { ownSigner } from '../../utils/signing.ts'
 import { takeBackupAt } from '../store/history.ts'
 import { circumstances } from '../store/sample-backup.ts'
+
+// Neither this machine's cron daemon nor a TZ of whoever runs the tests may decide.
+beforeEach(() => {
+  vi.spyOn(cronDaemon, 'isCronDaemonRunning').mockResolvedValue(true)
+  vi.stubEnv('TZ', undefined)
+})
+afterEach(() => void vi.restoreAllMocks().unstubAllEnvs())
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
 /** As a clock on the wall of this host, for cron reckons by that. */
@@ -54,15 +63,33 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
   const state = { XDG_STATE_HOME: join(folder, '.local', 'state') }
   const report = async (now: Date, store = directory) => {
     const installed = [{ system: 'cron' as const, files: [{ path, seen: await inspectManagedFile(path) }] }]
-    const seen = await buildScheduleReport({ ...file, store: { directory: store } }, installed, now)
-    // Whether a cron daemon runs on the machine of the test is not asked here.
-    return { ...seen, problems: seen.problems.filter(problem => !problem.startsWith('no cron daemon')) }
+    return buildScheduleReport({ ...file, store: { directory: store } }, installed, now)
   }
   return {
     directory,
     report,
     problems: async (now: Date, store?: string) => (await report(now, store)).problems,
     good: (finished: Date) => takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { finished }),
+    /** The schedule has started on that day, and was skipped. */
+    skipped: (day: number) =>
+      writeLastBackupRecord(getLastBackupRecordPath(state, cluster.name), {
+        ...taken,
+        ended: { at: at(day, 2, 9).toISOString(), exit: 5, code: 'SKIPPED', what: 'an upgrade runs' },
+      }),
+    upkeep: (attempts: UpkeepRecord['attempts']) =>
+      writeUpkeepRecord(state, cluster.name, {
+        format: 'dcosctl-last-upkeep',
+        version: 1,
+        clusterId: cluster.id,
+        day: '2026-11-21',
+        attempts,
+        verified: {},
+      }),
+    recordOfEarlierRelease(record: LastBackupRecord) {
+      const path = getLastBackupRecordPath(state, cluster.name)
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, JSON.stringify({ ...record, isScheduled: undefined }))
+    },
     last: (of: Partial<LastBackupRecord>) =>
       writeLastBackupRecord(getLastBackupRecordPath(state, cluster.name), { ...taken, ...of }),
   }
@@ -74,6 +101,7 @@ const taken: LastBackupRecord = {
   clusterId: cluster.id,
   started: circumstances.started,
   process: null,
+  isScheduled: true,
   lastSuccess: null,
   ended: { at: circumstances.finished, exit: 0, code: 'DONE', what: 'taken' },
 }
@@ -95,7 +123,8 @@ test('a schedule that is not due yet is well, with an empty store, and with old 
 })
 
 test('a store without a good backup is not well once a night was due', async () => {
-  const { problems, directory } = await host()
+  const { problems, directory, skipped } = await host()
+  await skipped(21)
 
   expect(await problems(at(21, 2, 16))).toEqual([
     `there is no good backup in ${directory}, and one was due ${at(21, 2).toISOString()}`,
@@ -103,8 +132,9 @@ test('a store without a good backup is not well once a night was due', async () 
 })
 
 test('the newest good one may miss a night, which may have been skipped, but not two', async () => {
-  const { problems, good } = await host()
+  const { problems, good, skipped } = await host()
   const backup = await good(at(23, 2, 9))
+  await skipped(25)
 
   expect(await problems(at(24, 12))).toEqual([])
   expect(await problems(at(25, 2, 14))).toEqual([])
@@ -114,7 +144,8 @@ test('the newest good one may miss a night, which may have been skipped, but not
 })
 
 test('a schedule of weekdays may rest on Sunday', async () => {
-  const { problems, good } = await host({ cron: '0 2 * * 1-5' })
+  const { problems, good, skipped } = await host({ cron: '0 2 * * 1-5' })
+  await skipped(30)
   await good(at(26, 2, 9)) // a Thursday
 
   expect(await problems(at(29, 12))).toEqual([]) // Friday's alone was missed
@@ -185,4 +216,68 @@ test('a start that was due and left no record is a problem after one night', () 
   expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 16))?.what).toBe(
     `the backup that was due ${at(24, 2).toISOString()} did not start`,
   )
+})
+
+const endedOn = (day: number, hour: number, exit = 0) => ({
+  at: at(day, hour, 9).toISOString(),
+  exit,
+  code: exit === 0 ? 'DONE' : 'FAILED',
+  what: exit === 0 ? 'succeeded' : 'The store is away.',
+})
+
+test('a backup by hand is no result of the schedule, and does not hide that it never began', async () => {
+  const { report, problems, good, last } = await host()
+  await good(at(21, 9))
+  await last({ isScheduled: false, ended: endedOn(21, 9) })
+
+  expect(formatScheduleReport(await report(at(21, 1)), at(21, 1))).toContain('Last      the schedule has not run yet')
+  expect(await problems(at(21, 12))).toEqual([`the backup that was due ${at(21, 2).toISOString()} did not start`])
+})
+
+test.each([
+  ['hides no failed night', 4, 0, ['the last backup failed (FAILED, exit 4)']],
+  ['that fails is no failed night', 0, 4, []],
+])('a backup by hand %s', async (_, nightExit, handExit, wanted) => {
+  const { problems, good, last } = await host()
+  await good(at(21, 9))
+  await last({ ended: endedOn(21, 2, nightExit) })
+  await last({ isScheduled: false, ended: endedOn(21, 9, handExit) })
+
+  expect(await problems(at(21, 12))).toEqual(wanted)
+})
+
+test("the record of an earlier release counts as the schedule's, also after a backup by hand", async () => {
+  const { problems, good, last, recordOfEarlierRelease } = await host()
+  await good(at(21, 2, 9))
+  recordOfEarlierRelease({ ...taken, ended: endedOn(21, 2) })
+  expect(await problems(at(21, 8))).toEqual([])
+
+  await last({ isScheduled: false, ended: endedOn(21, 9) })
+  expect(await problems(at(21, 12))).toEqual([])
+})
+
+test('what has ended before the schedule was installed is not its result', async () => {
+  const { report, recordOfEarlierRelease } = await host()
+  recordOfEarlierRelease({ ...taken, ended: endedOn(20, 9) })
+
+  expect(await report(at(20, 13))).toMatchObject({ last: null, problems: [] })
+})
+
+test('a prune that has failed, and a verification that was killed, are problems of their own', async () => {
+  const { report, good, last, upkeep } = await host()
+  await good(at(21, 2, 9))
+  await last({ ended: endedOn(21, 2) })
+  const started = at(21, 2, 9).toISOString()
+  await upkeep({
+    prune: { started, process: null, ended: endedOn(21, 2, 4) },
+    verify: { started, process: { pid: process.pid, mark: 'another boot 1' }, ended: null },
+  })
+
+  const seen = await report(at(21, 12))
+
+  expect(seen.problems).toEqual([
+    'the last prune failed: The store is away',
+    `the last verification failed: Process ${process.pid} was killed`,
+  ])
+  expect(formatScheduleReport(seen, at(21, 12))).toMatch(/^Last .*: succeeded\nPrune .*: failed\nVerify /m)
 })

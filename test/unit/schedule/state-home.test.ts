@@ -35,7 +35,7 @@ function host(uid = userInfo().uid) {
   vi.stubEnv('HOME', homeDir)
   for (const name of ['XDG_STATE_HOME', 'SUDO_USER', 'DCOSCTL_SIGNING_KEY']) vi.stubEnv(name, undefined)
   vi.spyOn(accounts, 'lookUpAccount').mockResolvedValue({ name: 'ops', uid, gid: uid, homeDir })
-  vi.spyOn(installing, 'installSchedule').mockResolvedValue('installed')
+  vi.spyOn(installing, 'installSchedule').mockImplementation(async ({ files }) => ({ status: 'installed', files }))
   const found = vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
   return async (system: 'cron' | 'systemd' = 'systemd') => {
     const notes: string[] = []

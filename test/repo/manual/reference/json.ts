@@ -186,6 +186,16 @@ const answers: readonly Answer[] = [
     },
   },
   {
+    title: "The webhook, about a schedule's upkeep",
+    source: ['src/runs/notify/message.ts', 'buildUpkeepMessage'],
+    fields: {
+      event: '`prune-failed` or `verify-failed`',
+      ...webhook,
+      exit: 'the exit code that `backup prune` or `backup verify` would have had',
+      'next[]': 'what to do',
+    },
+  },
+  {
     title: 'The webhook, about another run',
     source: ['src/runs/notify/message.ts', 'buildRunMessage'],
     fields: {

@@ -73,7 +73,7 @@ export function site({ hasCopy = true, more = {} } = {}) {
     const ctx = createClusterContext(file, environment)
     const complaints: string[] = []
     const warn = (line: string) => void complaints.push(line)
-    const watching = { file, configPath, environment, skipIfPreviousRuns: false, warn }
+    const watching = { file, configPath, environment, isScheduled: false, warn }
     return {
       ctx,
       complaints,

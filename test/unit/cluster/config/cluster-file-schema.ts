@@ -125,6 +125,8 @@ const descriptions: Readonly<Record<string, string>> = {
   'schedule.system': 'What starts the backup. Default: cron if /etc/cron.d exists.',
   'schedule.jitter': 'Delay the start by up to this long.',
   'schedule.waitIfBusy': 'How long to wait for an upgrade or restore. Default: the backup is skipped.',
+  'schedule.prune': 'Prune once a day after a backup, if there is a retention.',
+  'schedule.verify': 'Verify the stored bytes of one old backup a day.',
   notify: 'Who is notified about backups and runs.',
   'notify.webhook': 'A URL that gets a JSON message.',
   'notify.webhook.on': 'When to send it. A failure is a failed backup, or a pause that nobody has planned.',

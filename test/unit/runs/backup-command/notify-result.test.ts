@@ -77,7 +77,7 @@ async function night(notify: (url: string) => object = () => ({})) {
       file: fileOf(text),
       configPath: '/etc/dcosctl/lab.yaml',
       environment,
-      skipIfPreviousRuns: false,
+      isScheduled: false,
       warn: (line: string) => void complaints.push(line),
     },
   }
@@ -261,7 +261,7 @@ test('a crash of dcosctl itself is told, too, and exits 1', async () => {
 import { parseClusterFile } from '${root}/src/cluster/config/load.ts'
 import { withBackupNotifications } from '${root}/test/unit/runs/backup-command/around-run.ts'
 const { file } = parseClusterFile(${JSON.stringify(text)})
-await withBackupNotifications({ file, configPath: '/c', environment: process.env, skipBeside: false, warn: line => process.stderr.write(line + '\\n') },
+await withBackupNotifications({ file, configPath: '/c', environment: process.env, isScheduled: false, warn: line => process.stderr.write(line + '\\n') },
   () => new Promise(() => { setTimeout(() => { throw new TypeError('a fault of ours') }, 1); setTimeout(() => {}, 60000) }))`
   const path = join(scratch(), 'crash.ts')
   writeFileSync(path, script)
@@ -291,9 +291,7 @@ test('while the one before is at work on this host another one that is to skip d
 
   await withBackupNotifications(watching, async () => {
     const before = readFileSync(record, 'utf8')
-    const another = withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
-      Promise.reject(unreachable()),
-    )
+    const another = withBackupNotifications({ ...watching, isScheduled: true }, () => Promise.reject(unreachable()))
     await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
     expect(readFileSync(record, 'utf8')).toBe(before)
     throw unreachable()
@@ -317,7 +315,7 @@ test('one that has hung for a day is told as a failure, each night, and none is 
   await writeLastBackupRecord(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
-    const error = await openBackupNotifier({ ...watching, skipIfPreviousRuns: true }).then(
+    const error = await openBackupNotifier({ ...watching, isScheduled: true }).then(
       () => undefined,
       (thrown: Error) => thrown,
     )
@@ -338,9 +336,7 @@ test('one that is slow, but no day old, is still skipped beside', async () => {
   const { watching, record } = await night()
   await writeLastBackupRecord(record, underWay(23))
 
-  const another = withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
-    Promise.reject(unreachable()),
-  )
+  const another = withBackupNotifications({ ...watching, isScheduled: true }, () => Promise.reject(unreachable()))
 
   await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
 })
@@ -350,7 +346,7 @@ test('one that was killed is not waited for, although its number lives on as ano
   const another = { pid: process.pid, mark: 'another boot 1' }
   await writeLastBackupRecord(record, { ...remembered, process: another, ended: null })
 
-  const { error } = await withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
+  const { error } = await withBackupNotifications({ ...watching, isScheduled: true }, () =>
     Promise.reject(unreachable()),
   )
 
@@ -363,9 +359,7 @@ test('one that was killed is not waited for, although nobody has reaped its proc
   await writeLastBackupRecord(record, { ...underWay(1), process: { pid, mark: String(readProcessStart(pid)) } })
   const failure = unreachable()
 
-  const { error } = await withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
-    Promise.reject(failure),
-  )
+  const { error } = await withBackupNotifications({ ...watching, isScheduled: true }, () => Promise.reject(failure))
 
   expect(error?.message).toBe(failure.message)
 })
