@@ -31,7 +31,7 @@ export interface UpkeepRequest {
 /** Does the upkeep, unless it was done that day. A failure is printed, recorded and sent, and never thrown. */
 export async function doUpkeepIfDue(request: UpkeepRequest): Promise<void> {
   const { file, environment, backupStart } = request
-  const day = backupStart.toTemporalInstant().toZonedDateTimeISO(Temporal.Now.timeZoneId()).toPlainDate().toString()
+  const day = getLocalDay(backupStart)
   const before = await readUpkeepRecord(environment, file.cluster).catch(() => undefined)
   if (before?.day === day) return
 
@@ -52,6 +52,10 @@ export async function doUpkeepIfDue(request: UpkeepRequest): Promise<void> {
   const isAllSwitchedOff = Object.keys(record.attempts).length === 0
   if (before && isAllSwitchedOff) await save({ ...record, day: before.day }, request)
 }
+
+/** Goes by the date's own fields, because Temporal refuses some values of TZ, such as an empty one. */
+const getLocalDay = (time: Date): string =>
+  new Temporal.PlainDate(time.getFullYear(), time.getMonth() + 1, time.getDate()).toString()
 
 /** @param work returns a sentence about its result, and throws its failure */
 async function attemptTask(

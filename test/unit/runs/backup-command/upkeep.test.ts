@@ -110,6 +110,7 @@ describe('the upkeep', unless(ensembleUnavailable), () => {
 
   test('comes back to an old backup although a new one is added each night', async () => {
     const site = await openSite({})
+    site.env.TZ = ''
     await site.night()
     flipByte(site, listBackups(site)[0])
 
