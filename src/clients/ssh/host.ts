@@ -58,6 +58,8 @@ export interface HttpRequest {
   readonly port: number
   /** Connects to the node's 127.0.0.1 instead of its address. */
   readonly loopback?: boolean
+  /** Another address that the node reaches. */
+  readonly address?: string
   readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   /** The request path, including the leading slash and the query. */
   readonly path: string

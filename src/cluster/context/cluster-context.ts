@@ -107,6 +107,8 @@ interface ServiceEndpoint {
   readonly ports: readonly number[]
   readonly label: string
   readonly loopback?: true
+  /** Set if the service runs on another host, which the node reaches. */
+  readonly address?: string
 }
 
 const services = {

@@ -6,6 +6,7 @@ import { stringify } from 'yaml'
 import { errorMessage, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
+import { formatBootstrapComment } from './bootstrap-host.ts'
 import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import type { DiscoveredSshSettings } from './logins.ts'
@@ -133,7 +134,7 @@ export const formatConnectionStringClusterFile = (
 })
 
 export function formatDcosClusterFile(
-  { clusterId, clusterName, masters, agents, access, jumpMasterAddress }: DiscoveredCluster,
+  { clusterId, clusterName, masters, agents, access, jumpMasterAddress, bootstrapHost }: DiscoveredCluster,
   clusterNameOverride: string | undefined,
 ): ClusterFileParts {
   const settingsYaml = stringify({
@@ -147,7 +148,7 @@ export function formatDcosClusterFile(
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ...toClusterFileSshSection(access),
   })
-  return { settingsYaml, trailingComments: [upgradeSuggestions] }
+  return { settingsYaml, trailingComments: [formatBootstrapComment(bootstrapHost), upgradeSuggestions] }
 }
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */

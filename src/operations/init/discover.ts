@@ -5,7 +5,7 @@ import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
-import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/master.ts'
+import { fetchMesosClusterName, fetchReportedLeader, mesosMasterPort } from '../../clients/mesos/master.ts'
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
 import { bootstrapHostName, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
@@ -24,6 +24,7 @@ import { hasServers } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
+import { findBootstrapHost } from './bootstrap-host.ts'
 import type { DiscoveredPorts } from './client-ports.ts'
 import { type DiscoveredEnsemble, discoverEnsemble, readHostName } from './ensemble.ts'
 import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
@@ -58,6 +59,8 @@ export interface DiscoveredCluster {
   readonly access: DiscoveredSshSettings
   /** The address of the master through which the other nodes are reached. */
   readonly jumpMasterAddress: string | undefined
+  /** The host from which the nodes download DC/OS, if they name one. */
+  readonly bootstrapHost?: string | undefined
 }
 
 const timeoutMs = 30_000
@@ -119,7 +122,8 @@ async function discoverDcos(
   const masterAddresses = [...new Set([...exhibitorStatuses.map(({ hostname }) => hostname), detectIp])]
   log(`Masters: ${masterAddresses.join(', ')}.`)
 
-  throwFirstLoginFailure(await hosts.reachOthers(masterAddresses.filter(address => address !== detectIp)))
+  const otherMasters = masterAddresses.filter(address => address !== detectIp)
+  throwFirstLoginFailure(await hosts.reachOthers(otherMasters, () => previewAgentAddresses(hosts, masterAddresses)))
   const getSshHostName = (address: string) => (address === detectIp ? firstName : address)
   const masters = await mapParallel(masterAddresses, maxParallelNodes, async address => {
     const ssh = await hosts.host(getSshHostName(address))
@@ -150,6 +154,27 @@ async function discoverDcos(
     agents: nameAndSortNodes(agents),
     access: hosts.access,
     jumpMasterAddress,
+    bootstrapHost: await findBootstrapHost(host, runAs),
+  }
+}
+
+/**
+ * Asks the Mesos leader for its agents through the first master, the only one whose key is trusted yet. If that fails,
+ * the operator is asked about the agents' keys separately.
+ */
+async function previewAgentAddresses(
+  hosts: DiscoverySshHostPool,
+  masterAddresses: readonly string[],
+): Promise<readonly string[]> {
+  const { name } = hosts.firstNode
+  try {
+    const address = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, name, 'mesos'))
+    if (address === undefined || !masterAddresses.includes(address)) return []
+
+    const leader = createNodeServiceHttpClient({ hosts }, name, { ports: [mesosMasterPort], label: 'Mesos', address })
+    return (await fetchRegisteredAgents(leader)).map(agent => agent.address).filter(isIpv4Address)
+  } catch {
+    return []
   }
 }
 

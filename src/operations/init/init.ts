@@ -21,6 +21,7 @@ import {
   planBackupSetup,
   reportBackupSetup,
 } from './backup-setup.ts'
+import { describeUnsavedGenconf } from './bootstrap-host.ts'
 import {
   assertNoClusterFile,
   formatConnectionStringClusterFile,
@@ -207,6 +208,7 @@ function setUpDcos(clusterFilePath: string, cluster: DiscoveredCluster) {
     json: { path: clusterFilePath, clusterId, masters, agents },
     formatClusterFile: (clusterName?: string) => formatDcosClusterFile(cluster, clusterName),
     serverSettings: undefined,
+    findWarnings: async () => wrapWithoutBreakingCommand(describeUnsavedGenconf(cluster.bootstrapHost)),
   }
 }
 

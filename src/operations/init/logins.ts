@@ -19,6 +19,11 @@ export type DiscoveredSshSettings = Pick<SshSettings, 'user' | 'identities' | 'k
 /** The login error of each node that failed. */
 type Failures = ReadonlyMap<string, unknown>
 
+/** Returns the nodes that are logged in to next, so that one question can cover their host keys too. */
+type NextNodesFinder = () => Promise<readonly NodeSshAddress[]>
+
+const toNode = (address: string): NodeSshAddress => ({ name: address, host: address, address })
+
 export class DiscoverySshHostPool implements HostPool {
   access: DiscoveredSshSettings
   /** The node that discovery starts from. Its name is the host that the operator typed. */
@@ -60,20 +65,27 @@ export class DiscoverySshHostPool implements HostPool {
     return this.host(this.firstNode.name)
   }
 
-  /** Logs in to the other nodes, using their addresses as names, and returns the failures. */
-  async reachOthers(addresses: readonly string[]): Promise<Failures> {
-    const nodes = addresses.map(address => ({ name: address, host: address, address }))
+  /**
+   * Logs in to the other nodes, using their addresses as names, and returns the failures.
+   * @param findNextAddresses is called only if the operator must be asked about host keys
+   */
+  async reachOthers(
+    addresses: readonly string[],
+    findNextAddresses: () => Promise<readonly string[]> = async () => [],
+  ): Promise<Failures> {
+    const nodes = addresses.map(toNode)
+    const findNextNodes = async () => (await findNextAddresses()).map(toNode)
     const [sampleAddress] = addresses
-    if (sampleAddress === undefined || this.#hasProbedOtherNodes) return this.#login(nodes)
+    if (sampleAddress === undefined || this.#hasProbedOtherNodes) return this.#login(nodes, findNextNodes)
     this.#hasProbedOtherNodes = true
     await this.#borrowSettings(sampleAddress)
-    const directLoginFailures = await this.#login(nodes)
+    const directLoginFailures = await this.#login(nodes, findNextNodes)
     const needsJumpHost =
       this.firstNode.host !== this.firstNode.address &&
       this.access.jump === undefined &&
       // A node that is known by IPv6 may well answer directly at its IPv4 address.
       addresses.every(address => directLoginFailures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
-    return (needsJumpHost && (await this.#throughFirst(nodes))) || directLoginFailures
+    return (needsJumpHost && (await this.#throughFirst(nodes, findNextNodes))) || directLoginFailures
   }
 
   get #settings(): SshSettings {
@@ -100,11 +112,17 @@ export class DiscoverySshHostPool implements HostPool {
    * Retries with the first master as a jump host, like `dcos node ssh --master-proxy`. Undefined if that reaches no
    * node either.
    */
-  async #throughFirst(nodesToRetry: readonly NodeSshAddress[]): Promise<Failures | undefined> {
+  async #throughFirst(
+    nodesToRetry: readonly NodeSshAddress[],
+    findNextNodes: NextNodesFinder,
+  ): Promise<Failures | undefined> {
     const { host: firstHost } = this.firstNode
     const jumpHostSpec = this.access.user === undefined ? firstHost : `${this.access.user}@${firstHost}`
     this.#log(`The other nodes don't answer directly. Trying through ${firstHost} …`)
-    const loginFailures = await this.#login(nodesToRetry.map(node => ({ ...node, jumpHosts: jumpHostSpec })))
+    const withJump = (node: NodeSshAddress): NodeSshAddress => ({ ...node, jumpHosts: jumpHostSpec })
+    const loginFailures = await this.#login(nodesToRetry.map(withJump), async () =>
+      (await findNextNodes()).map(withJump),
+    )
     if (loginFailures.size === nodesToRetry.length) return undefined
     this.access = { ...this.access, jump: jumpHostSpec }
     this.firstNode = { ...this.firstNode, jumpHosts: 'none' }
@@ -119,7 +137,26 @@ export class DiscoverySshHostPool implements HostPool {
    * trusted.
    * @throws DcosctlError REFUSED
    */
-  async #login(nodes: readonly NodeSshAddress[]): Promise<Failures> {
+  async #login(nodes: readonly NodeSshAddress[], findNextNodes: NextNodesFinder = async () => []): Promise<Failures> {
+    const errorByNode = await this.#tryLogins(nodes)
+    if (listOfferedKeys(errorByNode).length === 0) return errorByNode
+
+    // A login to a host with an unknown key ends before anything of ours is sent.
+    const nextFailures = await this.#tryLogins(await findNextNodes())
+    const offeredKeys = [...listOfferedKeys(errorByNode), ...listOfferedKeys(nextFailures)]
+    const offers = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
+    if (nodes.includes(this.firstNode))
+      this.#log('Only a login there tells which other nodes exist, so their keys come later.')
+    await confirmHostKeys([...offers.values()], this.#log)
+    await appendFile(this.#newKnownHostsPath, [...offers.keys()].join(''), { mode: 0o600 })
+    this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHostsPath])] }
+    const failures = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
+    return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...failures])
+  }
+
+  async #tryLogins(nodes: readonly NodeSshAddress[]): Promise<Failures> {
+    if (nodes.length === 0) return new Map()
+
     const pool = createHostPool({
       nodes,
       ssh: this.#settings,
@@ -132,18 +169,12 @@ export class DiscoverySshHostPool implements HostPool {
       this.#poolByNodeName.set(name, pool)
       await pool.host(name).catch((error: unknown) => errorByNode.set(name, error))
     })
-    const offeredKeys = [...errorByNode.values()].flatMap(error =>
-      error instanceof HostKeyUnknownError ? [error.offered] : [],
-    )
-    if (offeredKeys.length === 0) return errorByNode
-    const offers = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
-    await confirmHostKeys([...offers.values()], this.#log)
-    await appendFile(this.#newKnownHostsPath, [...offers.keys()].join(''), { mode: 0o600 })
-    this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHostsPath])] }
-    const failures = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
-    return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...failures])
+    return errorByNode
   }
 }
+
+const listOfferedKeys = (failures: Failures): readonly OfferedHostKey[] =>
+  [...failures.values()].filter(error => error instanceof HostKeyUnknownError).map(({ offered }) => offered)
 
 export function throwFirstLoginFailure(loginErrorByNode: Failures): void {
   for (const error of loginErrorByNode.values()) throw error

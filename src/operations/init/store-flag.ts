@@ -82,12 +82,26 @@ export async function assertStoreUsable(storeSetting: StoreSetting): Promise<voi
 export const openStoreOfFlag = (setting: StoreSetting): Promise<Store> =>
   openStore({ store: 's3' in setting ? { s3: { prefix: '', region: 'us-east-1', ...setting.s3 } } : setting })
 
+const isCredentialsError = (error: unknown): boolean =>
+  error instanceof Error && error.name === 'CredentialsProviderError'
+
+const credentialSuggestions = [
+  suggest`set them in this shell:  export AWS_ACCESS_KEY_ID=… AWS_SECRET_ACCESS_KEY=…`,
+  'or, for scheduled backups too, write aws_access_key_id and aws_secret_access_key below [default] in ~/.aws/credentials',
+]
+
 async function checkBucket(bucketSettings: Bucket): Promise<void> {
   try {
     const store = await openStoreOfFlag({ s3: bucketSettings })
     for await (const _ of store.list('')) break
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
+    if (isCredentialsError(error.cause))
+      throw refusedError(
+        `No credentials for ${formatConfiguredStoreLocation({ s3: bucketSettings })} were found: ${errorMessage(error.cause).replace(/\.$/, '')}.`,
+        ...credentialSuggestions,
+      )
+
     const suggestion = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.

@@ -1,7 +1,8 @@
 // `init` trusts a new host key only after a person has said so.
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import * as prompt from '../../../src/cli/prompt-user.ts'
 import { HostKeyUnknownError } from '../../../src/clients/ssh/errors.ts'
 import * as ssh from '../../../src/clients/ssh/host-pool.ts'
 import { generateSshKey } from '../../../src/formats/ssh-key.ts'
@@ -25,4 +26,41 @@ test('without a terminal to ask on, no key is saved', async () => {
   await expect(logins.reachFirst()).rejects.toThrow('New host keys need your confirmation')
 
   expect(existsSync(file)).toBe(false)
+})
+
+test.each([
+  ['yes', ['192.0.2.2', '192.0.2.3']],
+  ['no', []],
+])('one question covers the masters and the agents: %s', async (answer, trusted) => {
+  const file = join(scratch(), 'known_hosts')
+  const listTrusted = (): readonly string[] => (existsSync(file) && readFileSync(file, 'utf8').match(/^\S+/gm)) || []
+  const pool = vi.spyOn(ssh, 'createHostPool').mockReturnValue({
+    async host(name) {
+      if (listTrusted().includes(name)) return fakeContext().node('m1').host
+      const offered = { host: name, port: 22, key: generateSshKey(name).publicKey, file, oldIn: [] }
+      throw new HostKeyUnknownError(name, offered, { what: `The key of ${name} is not known.` })
+    },
+    async close() {},
+  })
+  const question = vi.spyOn(prompt, 'promptUser').mockResolvedValue(answer)
+  const { isTTY } = process.stdin
+  process.stdin.isTTY = true
+  onTestFinished(() => {
+    pool.mockRestore()
+    question.mockRestore()
+    process.stdin.isTTY = isTTY
+  })
+  const shown: string[] = []
+  const access = { user: 'core', identities: [], knownHosts: [] }
+  const logins = new DiscoverySshHostPool('192.0.2.1', access, file, line => shown.push(line))
+
+  const failures = await logins
+    .reachOthers(['192.0.2.2'], async () => ['192.0.2.3'])
+    .then(() => logins.reachOthers(['192.0.2.3']))
+    .catch(() => 'refused')
+
+  expect(failures).toEqual(answer === 'yes' ? new Map() : 'refused')
+  expect(question).toHaveBeenCalledOnce()
+  expect(shown.join()).toMatch(/192.0.2.2 .*SHA256:.*192.0.2.3 .*SHA256:/)
+  expect(listTrusted()).toEqual(trusted)
 })

@@ -122,6 +122,17 @@ test('without the flags, only the cluster file is written, and the last line nam
   expect(text.split('\n').at(-1)).toMatch(/--store.*--new-age-key.*--encrypt-to.*--no-encryption/)
 })
 
+test('the bootstrap host is offered as a line that works once its folder is filled in', async () => {
+  vi.mocked(discoverClusterFromHost).mockResolvedValue({ ...dcos, bootstrapHost: '192.0.2.9' })
+
+  const { text, notice } = await typeInit(withNewKey())
+
+  for (const said of [text, notice]) expect(said).toContain('genconf of the bootstrap host, 192.0.2.9')
+  expect((await written()).bootstrap).toBeUndefined()
+  writeFileSync(at('dcosctl.yaml'), readFileSync(at('dcosctl.yaml'), 'utf8').replace('# bootstrap:', 'bootstrap:'))
+  expect((await written()).bootstrap).toMatchObject({ host: '192.0.2.9' })
+})
+
 async function expectRefused(flags: Partial<Flags>, words: string, code = 'USAGE'): Promise<void> {
   const before = files()
   const error = await typeInit(flags).catch(thrown => thrown)
@@ -263,6 +274,18 @@ describe('a bucket', () => {
     expect(file).toMatchObject({ store: { s3: { bucket: 'backups', prefix: 'dcos/prod' } }, encryption: [recipient] })
     expect(await (await openStore(file)).put('key', bytesToStream(Buffer.from('x')))).toMatchObject({ bytes: 1 })
     expect(text).toContain('Backups go to s3://backups/dcos/prod, encrypted.')
+  })
+
+  test('without credentials, the error says where to put them', async () => {
+    const flags = await bucketFlags()
+    for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY']) vi.stubEnv(name, undefined)
+    for (const name of ['AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE']) vi.stubEnv(name, at('missing'))
+
+    const error = await typeInit({ ...flags, store: 's3://backups' }).catch(thrown => thrown)
+
+    const said = [error.message, ...error.next].join('\n')
+    expect(said).toMatch(/^No credentials for s3:.*AWS_ACCESS_KEY_ID.*AWS_SECRET_ACCESS_KEY.*~\/.aws\/credentials/s)
+    expect(said).not.toMatch(/cluster file|cron|PATH/)
   })
 
   test.each([
