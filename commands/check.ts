@@ -1,7 +1,7 @@
 // `dcosctl check`: checks the health of the cluster.
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp, stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
-import { listExplicitFlags } from '../src/cli/run-flags.ts'
+import { listExplicitFlags, onlyForDcos } from '../src/cli/run-flags.ts'
 
 export default class Check extends BaseCommand {
   static override summary = 'Check the health of the cluster.'
@@ -33,6 +33,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
       exclusive: ['all', 'record', 'since', 'explain'],
     })(),
     'script-url': Flags.string({
+      ...onlyForDcos,
       description: 'with --before: as for upgrade',
       helpValue: 'URL',
       dependsOn: ['before'],

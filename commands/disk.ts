@@ -2,7 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../src/cli/base-command.ts'
-import { planFlags, progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
+import { onlyForDcos, planFlags, progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
   static override needs = 'shell' as const
@@ -29,7 +29,7 @@ ${runExitCodesHelp}`
   static override flags = {
     ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'only the masters; in an ensemble: --members', aliases: ['members'] }),
-    agents: Flags.boolean({ description: 'only the agents' }),
+    agents: Flags.boolean({ ...onlyForDcos, description: 'only the agents' }),
     prune: Flags.boolean({ description: 'delete unused files, packages, containers and images' }),
     mount: Flags.string({
       description: 'delete only on the disk that is mounted here',

@@ -2,6 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
+import { onlyForDcos } from '../../src/cli/run-flags.ts'
 
 export default class NodeExec extends BaseCommand {
   static override needs = 'shell' as const
@@ -25,7 +26,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
   }
   static override flags = {
     masters: Flags.boolean({ description: 'on all masters; in an ensemble: --members', aliases: ['members'] }),
-    agents: Flags.boolean({ description: 'on all agents that Mesos lists' }),
+    agents: Flags.boolean({ ...onlyForDcos, description: 'on all agents that Mesos lists' }),
     sudo: Flags.boolean({ description: 'as root, not as the login user' }),
     stdin: Flags.boolean({ description: 'send your input, up to 16 MiB, to the command on every node' }),
     timeout: Flags.string({

@@ -1,6 +1,7 @@
 // `dcosctl node logs`: prints a service's journal from many nodes, merged by time.
 import { Flags } from '@oclif/core'
 import { BaseCommand, stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
+import { onlyForDcos } from '../../src/cli/run-flags.ts'
 
 export default class NodeLogs extends BaseCommand {
   static override needs = 'shell' as const
@@ -22,7 +23,7 @@ export default class NodeLogs extends BaseCommand {
   }
   static override flags = {
     masters: Flags.boolean({ description: 'from all masters; in an ensemble: --members', aliases: ['members'] }),
-    agents: Flags.boolean({ description: 'from all agents that Mesos lists' }),
+    agents: Flags.boolean({ ...onlyForDcos, description: 'from all agents that Mesos lists' }),
     unit: Flags.string({
       description:
         "systemd unit; you can leave out `dcos-`. In an ensemble, the default is ZooKeeper's log: its journal and files, or its container's",

@@ -2,6 +2,7 @@
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import {
+  onlyForDcos,
   planAndRunFlags,
   rolloutFlags,
   runExitCodesHelp,
@@ -30,14 +31,14 @@ ${runExitCodesHelp}`
     ...planAndRunFlags,
     ...rolloutFlags,
     masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
-    agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
+    agents: Flags.boolean({ ...onlyForDcos, description: 'all agents that Mesos lists' }),
     command: Flags.string({ description: 'run this as root on each node', helpValue: 'COMMAND' }),
     reboot: Flags.option({
       options: ['always', 'if-needed', 'never'] as const,
       default: 'never' as const,
       description: 'when to reboot a node',
     })(),
-    'keep-tasks': Flags.boolean({ description: "don't drain the agents; only without a reboot" }),
+    'keep-tasks': Flags.boolean({ ...onlyForDcos, description: "don't drain the agents; only without a reboot" }),
     reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     accept: Flags.string({
       description: 'accept a risk; the plan or the error message tells you its name (can be repeated)',

@@ -2,6 +2,7 @@
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import {
+  onlyForDcos,
   planFlags,
   progressAndConfirmFlags,
   rolloutFlags,
@@ -36,7 +37,7 @@ ${runExitCodesHelp}`
     ...rolloutFlags,
     ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'all masters; in an ensemble: --members', aliases: ['members'] }),
-    agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
+    agents: Flags.boolean({ ...onlyForDcos, description: 'all agents that Mesos lists' }),
     service: Flags.option({
       options: ['zookeeper', 'mesos', 'marathon', 'agent'] as const,
       description: 'only this service on one node, and only if it does not answer',

@@ -5,6 +5,7 @@ import { stringArgumentWithoutStdin } from '../../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   listExplicitFlags,
+  onlyForDcos,
   planFlags,
   progressAndConfirmFlags,
   rolloutFlags,
@@ -64,6 +65,7 @@ ${runExitCodesHelp}`
       helpValue: 'VERSION',
     }),
     'script-url': Flags.string({
+      ...onlyForDcos,
       description: 'URL of the node upgrade script (default: upgrade.scriptUrl in the cluster file)',
       helpValue: 'URL',
     }),

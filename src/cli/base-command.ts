@@ -5,7 +5,7 @@ import { Args, Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { DcosctlError, type ErrorCode, exitCodes, usageError } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
-import { type Suggestion, setSuggestedConfig } from '../base/text/suggestion.ts'
+import { type Suggestion, setSuggestedAgeKey, setSuggestedConfig } from '../base/text/suggestion.ts'
 import { canRedrawTerminal, writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
 import { requiredClusterFeatureKey } from './cluster-kinds.ts'
@@ -17,7 +17,7 @@ import {
   supportsColours,
   toErrorJson,
 } from './failure.ts'
-import { planFileExistsError, windowFlag } from './run-flags.ts'
+import { outWithoutPlanError, planFileExistsError, planFlags, windowFlag } from './run-flags.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {
@@ -95,6 +95,7 @@ export abstract class BaseCommand extends Command {
     })
     refusePlaceholders(parseResult.flags)
     const { config: clusterFilePath, until, 'expect-plan': expectedPlan, plan, out } = parseResult.flags as ParsedValues
+    if (this.ctor.flags?.out === planFlags.out && typeof out === 'string' && !plan) throw outWithoutPlanError(out)
     // Planning may take minutes, and uses these files only afterwards.
     if (plan && typeof out === 'string' && existsSync(out)) throw planFileExistsError(out)
     if (typeof expectedPlan === 'string' && !existsSync(expectedPlan))
@@ -109,6 +110,11 @@ export abstract class BaseCommand extends Command {
       Object.assign(parseResult.flags, { until: parseWindowEnd(until, Date.now(), doubtMinutes) })
     }
     setSuggestedConfig(typeof clusterFilePath === 'string' ? clusterFilePath : undefined)
+    const { 'age-identity': ageKeyPath } = parseResult.flags as ParsedValues
+    setSuggestedAgeKey({
+      ofFlag: typeof ageKeyPath === 'string' ? ageKeyPath : undefined,
+      ofEnvironment: process.env.DCOSCTL_AGE_IDENTITY || undefined,
+    })
     if (this.#reportsLongWaits(parseResult.flags))
       this.#stopReportingWaits ??= (await import('./progress/command-waits.ts')).reportLongCommandWaits()
     return parseResult

@@ -1,5 +1,6 @@
 // Saves plans, and holds runs to them. The plan that runs is always a new one, which is compared with the saved one.
 
+import { createHash } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { DcosctlError, errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
 import { readValidTextFile } from '../base/files/text-file.ts'
@@ -11,7 +12,6 @@ import {
   suggest,
   toFlags,
 } from '../base/text/suggestion.ts'
-import { writeStderr } from '../base/text/terminal.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import { planFileExistsError } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
@@ -25,24 +25,27 @@ import { addReportNote } from '../plan/notes.ts'
 import type { PlanCommandLineOptions } from '../plan/types.ts'
 
 /**
- * Saves a plan as JSON. Never overwrites a file, since it may belong to a change ticket.
+ * Saves a plan as JSON, and returns the file's SHA-256. Never overwrites a file, since it may belong to a change ticket.
  * @throws DcosctlError USAGE
  */
-export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
+export async function savePlan(path: string, plan: DcosPlan): Promise<string> {
+  const planJson = `${JSON.stringify(plan, null, 2)}\n`
   try {
-    await writeFile(path, `${JSON.stringify(plan, null, 2)}\n`, { flag: 'wx', mode: 0o600 })
+    await writeFile(path, planJson, { flag: 'wx', mode: 0o600 })
   } catch (error) {
     if (hasErrorCode(error, 'EEXIST')) throw planFileExistsError(path)
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
+  return createHash('sha256').update(planJson).digest('hex')
+}
+
+export function suggestRunningSavedPlan(path: string, plan: DcosPlan): Suggestion {
   // `restore` takes any other name for that of a backup.
   if (!plan.madeFrom || (plan.madeFrom.command === 'restore' && !path.endsWith('.json')))
-    return writeStderr(
-      `${suggest`Saved the plan to ${path}. To run it, replace --plan and --out with:  --expect-plan ${path}`}\n`,
-    )
+    return suggest`Saved the plan to ${path}. To run it, replace --plan and --out with:  --expect-plan ${path}`
   const commandName = getCommandName(plan.madeFrom)
   const installFlag = needsInstallCommand(plan.madeFrom) ? shell`--install-command '…'` : []
-  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${commandName} ${path} ${installFlag}`}\n`)
+  return suggest`Saved the plan to ${path}. Run it with:  dcosctl ${commandName} ${path} ${installFlag}`
 }
 
 const getKafkaBrokers = (planOptions: PlanCommandLineOptions): string | undefined =>

@@ -1,5 +1,5 @@
-// What dcosctl suggests to type next. This is the one place that quotes such commands, adds `--config` and `--store`
-// to them, and turns them into text.
+// What dcosctl suggests to type next. This is the one place that quotes such commands, adds `--config`, `--store`
+// and `--age-identity` to them, and turns them into text.
 
 import { withoutLineBreaks } from '../line-breaks.ts'
 import { shellQuoteIfNeeded } from './shell-quote.ts'
@@ -171,10 +171,28 @@ function changeDcosctlArgs(
 
 let configPath: string | undefined
 let storeName: string | undefined
+let ageKey: OperatorAgeKey = {}
+let areBackupsEncrypted = false
+
+/** The files that the operator has named as the age key. */
+interface OperatorAgeKey {
+  readonly ofFlag?: string | undefined
+  readonly ofEnvironment?: string | undefined
+}
 
 /** Repeats the operator's `--config` in suggested commands. Without it they would fail, or act on another cluster. */
 export function setSuggestedConfig(clusterFilePath: string | undefined): void {
   configPath = clusterFilePath
+}
+
+/** Repeats the operator's age key in the suggested commands that open a backup. */
+export function setSuggestedAgeKey(operatorKey: OperatorAgeKey): void {
+  ageKey = operatorKey
+}
+
+/** If backups are encrypted and the operator has named no key, those commands get a placeholder for it. */
+export function setBackupsEncrypted(areEncrypted: boolean): void {
+  areBackupsEncrypted = areEncrypted
 }
 
 /** Adds `--store` to the suggestions that `work` turns into text. Only one such work may run at a time. */
@@ -188,7 +206,43 @@ export async function whileSuggestingStore<T>(chosenStore: string | undefined, w
 }
 
 export function addOperatorFlags({ args }: ShellCommand): ShellCommand {
-  return new ShellCommand(changeDcosctlArgs(args, ownArgs => withConfig(withStore(ownArgs, storeName))))
+  return new ShellCommand(changeDcosctlArgs(args, ownArgs => withConfig(withAgeKey(withStore(ownArgs, storeName)))))
+}
+
+const ageKeyPlaceholder = 'FILE'
+
+function withAgeKey(args: readonly string[]): readonly string[] {
+  if (!opensBackup(args)) return args
+
+  // Advice that knows its backup to be encrypted has the flag already.
+  const flagIndex = args.indexOf('--age-identity')
+  const hasFlag = flagIndex !== -1
+  if (hasFlag && args[flagIndex + 1] !== ageKeyPlaceholder) return args
+
+  const { ofEnvironment, ofFlag = ofEnvironment } = ageKey
+  if (!hasFlag && !areBackupsEncrypted && ofFlag === undefined) return args
+
+  // `init` does not read the variable.
+  const isInEnvironment = ofFlag !== undefined && ofFlag === ofEnvironment && args[0] !== 'init'
+  const flag = isInEnvironment ? [] : shell`--age-identity ${ofFlag ?? ageKeyPlaceholder}`.args
+  return hasFlag ? args.toSpliced(flagIndex, 2, ...flag) : [...args, ...flag]
+}
+
+/** Returns true for the arguments of a command that is refused without the key of an encrypted backup. */
+function opensBackup(args: readonly string[]): boolean {
+  const hasAny = (...flags: readonly string[]): boolean => flags.some(flag => args.includes(flag))
+  const [command, subcommand, source = ''] = args
+  if (hasAny('--help')) return false
+
+  if (command === 'recover') return true
+  if (command === 'init') return hasAny('--from')
+  // Without `--only` it runs a saved plan, which names its key.
+  if (command === 'restore') return hasAny('--only') && !hasAny('--undelete', '--node')
+  if (command === 'inspect')
+    return subcommand === 'zookeeper' && /^(latest$|\d{4}-\d\d-\d\dT\d{6}Z-[\w-]+$)/.test(source)
+  if (command !== 'backup') return false
+  if (subcommand === 'verify') return hasAny('--open', '--drill', '--drill-on')
+  return subcommand === 'diff' || subcommand === 'extract'
 }
 
 function withConfig(args: readonly string[]): readonly string[] {

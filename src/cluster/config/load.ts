@@ -8,7 +8,7 @@ import type { z } from 'zod'
 import { DcosctlError, errorMessage, hasErrorCode, nothingChanged, usageError } from '../../base/errors.ts'
 import { readWithSizeLimit } from '../../base/files/small-file.ts'
 import { type DecodedText, decodeText } from '../../base/files/text-file.ts'
-import { suggest } from '../../base/text/suggestion.ts'
+import { setBackupsEncrypted, suggest } from '../../base/text/suggestion.ts'
 import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
 import { hasMoreYamlTokensThan } from '../../formats/yaml-limits.ts'
@@ -160,6 +160,7 @@ export async function loadClusterFile(
     const parseResult = parseClusterFile(text)
     if ('file' in parseResult) {
       sources.set(parseResult.file, { path, text })
+      setBackupsEncrypted(Array.isArray(parseResult.file.encryption))
       const warningMessages = parseResult.warnings.map(finding => `Warning: ${path}, ${formatProblem(finding)}.`)
       return { path, file: parseResult.file, warnings: warningMessages }
     }

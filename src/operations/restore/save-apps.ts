@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
-import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { type ShellCommand, type Suggestion, shell, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { getParentGroupId, isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
@@ -111,6 +111,11 @@ export function describeSavedApps({ run, plan, steps, names }: RunState): readon
   const folder = names.get(save.id)
   if (folder !== undefined) return [suggest`To create the deleted apps again:  dcosctl apps apply ${folder}`]
 
-  const flags = toFlags({ only: toScope(save.action), 'age-identity': save.action.encryption !== 'none' && 'FILE' })
-  return [suggest`To create the deleted apps again:  dcosctl restore ${getNameOfBackupBeforeRestore(run)} ${flags}`]
+  return [suggest`To create the deleted apps again:  ${buildRestoreOfSavedApps(run, save.action)}`]
+}
+
+/** Returns the command for apps that were saved in a store. */
+export function buildRestoreOfSavedApps(run: string, action: SaveApps): ShellCommand {
+  const flags = toFlags({ only: toScope(action), 'age-identity': action.encryption !== 'none' && 'FILE' })
+  return shell`dcosctl restore ${getNameOfBackupBeforeRestore(run)} ${flags}`
 }

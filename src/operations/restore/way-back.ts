@@ -5,7 +5,7 @@ import { getBackupStrategyForClusterKind } from '../../backup/create/backup-stra
 import { takeBackup, takeBackupHandler } from '../../backup/create/take-backup.ts'
 import { DcosctlError, errorMessage, ignoreMissing } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/durations.ts'
-import { type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
+import { type ShellCommand, type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { toStoreFlag, withStoreTimeLimit } from '../../cluster/context/stores.ts'
@@ -218,13 +218,16 @@ async function listObjects(
 export function findBackupBeforeRestore({ run, plan, steps }: RunState) {
   const backUp = findBackupFirst(plan)
   if (!backUp || steps.get(backUp.id)?.is !== 'finished') return undefined
-  const { back, encryption } = backUp.action
+  const flags = getFlagsToOpenBackup(plan, backUp.action)
+  return { backup: getNameOfBackupBeforeRestore(run), back: backUp.action.back, flags }
+}
+
+export function getFlagsToOpenBackup(plan: Plan, { encryption }: BackUpFirst): readonly ShellCommand[] {
   const request = plan.madeFrom?.command === 'restore' ? plan.madeFrom : undefined
-  const flags = toFlags({
+  return toFlags({
     store: request?.otherCluster === undefined && toStoreFlag(request?.store),
     'age-identity': encryption !== 'none' && (request?.identity ?? 'FILE'),
   })
-  return { backup: getNameOfBackupBeforeRestore(run), back, flags }
 }
 
 /** Returns what the report of a run says about that backup. */

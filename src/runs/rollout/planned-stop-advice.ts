@@ -1,7 +1,7 @@
 // Says at a planned stop what to look at, whether the way back is open, and how to go on or back. Pure.
 
 import { formatShortList } from '../../base/text/format.ts'
-import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { type ShellCommand, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { RunState } from '../../engine/state.ts'
 import { suggestRollback } from '../../operations/members/plan-rollback.ts'
 import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
@@ -9,7 +9,7 @@ import { omitFalse } from '../../plan/builders.ts'
 import { listRollouts } from '../../plan/estimate.ts'
 import { endNewerTasksRisk } from '../../plan/risks.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
-import { listActions, type PartId } from '../../plan/types.ts'
+import { listActions, type PartId, type Plan } from '../../plan/types.ts'
 
 interface PlannedStopAdvice {
   readonly state: readonly string[]
@@ -45,19 +45,24 @@ function describeWayBack(runState: RunState): PlannedStopAdvice {
       next: [giveUp],
     }
   const hasOwnBackup = !masters.some(wasUpgradedBefore)
-  const isEncrypted = listActions(plan).some(action => 'encryption' in action && action.encryption !== 'none')
-  // Tasks start all the time, so a command without these flags would be refused after the run was abandoned.
-  const flags = omitFalse(
-    isEncrypted && shell`--age-identity FILE`,
-    shell`--keep-volumes --accept ${loseNewerDataRisk} --accept ${endNewerTasksRisk} --reason '…'`,
-  )
   return {
     state: [
       `The way back is open until an agent is upgraded. It loses all changes since ${hasOwnBackup ? 'this run began' : 'the backup that the earlier upgrade took first, which `dcosctl run list` shows as the name of that run'}, and ends the tasks that have started since.`,
     ],
     next: [
       suggest`or go back, in two steps. First end this run:  dcosctl run abandon --reason '…'`,
-      suggest`second, return the masters to the old version:  dcosctl recover ${hasOwnBackup ? run : 'BACKUP'} ${flags}`,
+      suggest`second, return the masters to the old version:  ${buildReturnOfMasters(plan, hasOwnBackup ? run : 'BACKUP')}`,
     ],
   }
+}
+
+/** Returns the command that takes the masters back to the version in a backup from before the upgrade. */
+export function buildReturnOfMasters(plan: Plan, backup: string): ShellCommand {
+  const isEncrypted = listActions(plan).some(action => 'encryption' in action && action.encryption !== 'none')
+  // Tasks start all the time, so a command without these flags would be refused after the run was abandoned.
+  const flags = omitFalse(
+    isEncrypted && shell`--age-identity FILE`,
+    shell`--keep-volumes --accept ${loseNewerDataRisk} --accept ${endNewerTasksRisk} --reason '…'`,
+  )
+  return shell`dcosctl recover ${backup} ${flags}`
 }

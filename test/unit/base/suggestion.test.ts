@@ -3,11 +3,15 @@ import { execFileSync } from 'node:child_process'
 import { afterEach, expect, test } from 'vitest'
 import {
   abandonsRun,
+  addOperatorFlags,
   addStoreFlag,
   afterAbandoningRun,
   fromSuggestionValue,
+  setBackupsEncrypted,
+  setSuggestedAgeKey,
   setSuggestedConfig,
   shell,
+  splitCommand,
   suggest,
   toFlags,
   toStoredSuggestion,
@@ -20,7 +24,11 @@ import fc from '../../utils/fast-check.ts'
 
 const parseStoredSuggestion = (text: string) => fromSuggestionValue(parseSuggestionText(text))
 
-afterEach(() => setSuggestedConfig(undefined))
+afterEach(() => {
+  setSuggestedConfig(undefined)
+  setSuggestedAgeKey({})
+  setBackupsEncrypted(false)
+})
 
 const anyText = fc.string({ unit: fc.constantFrom(...`a /:'"\\$;&|*~#\n-`) })
 
@@ -138,4 +146,52 @@ test('matchers read a suggestion as its text, also when they are negated', () =>
 
 test('equal suggestions are listed once', () => {
   expect(uniqueSuggestions([suggest`see:  ls`, 'wait', suggest`see:  ls`, 'wait'])).toEqual(['see:  ls', 'wait'])
+})
+
+const asPrinted = (command: string): string => String(addOperatorFlags(splitCommand(command)))
+
+test.each([
+  'dcosctl restore latest --only zookeeper --plan',
+  'dcosctl recover latest',
+  'dcosctl backup diff B',
+  'dcosctl backup extract B genconf --to FOLDER',
+  'dcosctl backup verify --open',
+  'dcosctl backup verify --drill-on m1',
+  'dcosctl inspect zookeeper latest --stats',
+  'dcosctl inspect zookeeper 2026-11-20T020000Z-7f3a --log',
+])('%s gets the key of encrypted backups', command => {
+  expect(asPrinted(command)).toBe(command)
+
+  setBackupsEncrypted(true)
+  for (const advice of [command, `${command} --age-identity FILE`]) {
+    setSuggestedAgeKey({})
+    expect(asPrinted(advice)).toBe(`${command} --age-identity FILE`)
+    setSuggestedAgeKey({ ofFlag: 'my key', ofEnvironment: 'other.key' })
+    expect(asPrinted(advice)).toBe(`${command} --age-identity 'my key'`)
+    setSuggestedAgeKey({ ofEnvironment: 'age.key' })
+    expect(asPrinted(advice)).toBe(command)
+  }
+})
+
+test.each([
+  'dcosctl restore --only path:/a --undelete',
+  'dcosctl restore --only zookeeper --node m1',
+  'dcosctl restore plan.json',
+  'dcosctl restore --help',
+  'dcosctl restore B --only etcd --age-identity old.key',
+  'dcosctl backup verify B --level stored',
+  'dcosctl backup list',
+  'dcosctl inspect zookeeper FILE --stats',
+  'dcosctl run rollback',
+])('%s gets no key', command => {
+  setBackupsEncrypted(true)
+  setSuggestedAgeKey({ ofFlag: 'age.key' })
+
+  expect(asPrinted(command)).toBe(command)
+})
+
+test('init --from gets the key even from the environment, which it does not read', () => {
+  setSuggestedAgeKey({ ofEnvironment: 'age.key' })
+
+  expect(asPrinted('dcosctl init --from STORE')).toBe('dcosctl init --from STORE --age-identity age.key')
 })

@@ -1,4 +1,5 @@
 // What a saved plan has approved holds, however it is run: its window, its planned stops and its hooks.
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { dcosctlVersion } from '../../../src/base/version.ts'
@@ -8,6 +9,7 @@ import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { listRollouts } from '../../../src/plan/estimate.ts'
 import { listActions } from '../../../src/plan/types.ts'
+import { formatTicketDetails } from '../../../src/runs/change-ticket.ts'
 import { getRunError } from '../../../src/runs/reports/explain-outcome.ts'
 import { askCheckHook, runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { addPlannedStops } from '../../../src/runs/rollout/planned-stops.ts'
@@ -47,6 +49,26 @@ async function save(plan: DcosPlan): Promise<string> {
   await savePlan(path, plan)
   return path
 }
+
+test('a ticket gets the author, the time, a line for sha256sum, and the way back of an upgrade', async () => {
+  const plan = await planUpgrade(cluster())
+  const folder = scratch()
+  const sha256 = await savePlan(join(folder, 'plan.json'), plan)
+
+  const text = formatTicketDetails(plan, { path: 'plan.json', sha256, madeBy: 'ann@desk', madeAt: new Date(evening) })
+
+  expect(text).toContain('Made by ann@desk on 2027-01-15 22:00:00 UTC.')
+  expect(text).toContain(execFileSync('sha256sum', ['plan.json'], { cwd: folder, encoding: 'utf8' }))
+  expect(text).toMatch(/dcosctl run abandon .*\n {2}dcosctl recover RUN --keep-volumes/)
+})
+
+test('a ticket names no way back once an agent is upgraded', async () => {
+  const plan = { ...(await planUpgrade(cluster())), alreadyUpgraded: ['a1'] }
+
+  const text = formatTicketDetails(plan, { path: 'p', sha256: '', madeBy: 'ann@desk', madeAt: new Date(evening) })
+
+  expect(text).not.toContain('dcosctl')
+})
 
 const ways = {
   'upgrade FILE': async (fake: FakeContext, path: string) =>
