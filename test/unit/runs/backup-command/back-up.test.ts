@@ -70,6 +70,28 @@ test.each([
   expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, losses: [], disagreement })
 })
 
+test('only the first backup says that genconf is not saved, and never to cron', async () => {
+  const { ctx, main, flags } = setUp()
+  const options = { store: main, encryption: 'none', method: 'files' } as const
+  const plan = planBackup(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const absent = [{ what: 'bootstrap genconf', why: 'no bootstrap host', kind: 'not-asked-for' }] as const
+  const storeBackup = async (backup: string) => {
+    const target = { store: await ctx.store(), cluster: ctx.file.cluster, backup }
+    const writer = createBackupWriter({ ...target, encryption: 'none', readBack: true, signedBy: ownKey })
+    await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => contentOf('zookeeper-files'))
+    await writer.commit({ ...circumstances, absent })
+    vi.mocked(runWhenNotBusy).mockResolvedValue({ ...left(plan), run: backup })
+  }
+  const withJson = { ...output, jsonEnabled: () => true }
+
+  await storeBackup(nameOn(20))
+  expect((await runBackup(withJson, flags)).notes).toEqual([expect.stringContaining('genconf')])
+  expect((await runBackup(output, { ...flags, quiet: true })).notes).toBeUndefined()
+
+  await storeBackup(nameOn(21))
+  expect((await runBackup(withJson, flags)).notes).toBeUndefined()
+})
+
 const facts = factsOf({ masters: 3, agents: 1 })
 const patience = { within: 30, every: 1, steady: 0 }
 const ofBackup = planBackup(facts, { store: '/backups', encryption: 'none', method: 'files' }, patience)
