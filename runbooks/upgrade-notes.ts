@@ -1,7 +1,7 @@
 // Builds the notes that the operator reads before approving an upgrade or a restart.
 
 import { formatShortList } from '../src/base/text/format.ts'
-import { suggest } from '../src/base/text/suggestion.ts'
+import { type Suggestion, suggest } from '../src/base/text/suggestion.ts'
 import type { PinnedUpgradeScript } from '../src/plan/actions/upgrade.ts'
 import { omitFalse } from '../src/plan/builders.ts'
 import { describeDeactivatedAgents } from '../src/plan/facts/agent-status.ts'
@@ -122,7 +122,7 @@ export function buildMasterOrderNotes(
 type ReleaseRange = readonly [first: string, before?: string]
 
 /** What the release notes of DC/OS 1.11 to 2.2 require from operators. */
-const releaseNotes: readonly { readonly releaseRanges: readonly ReleaseRange[]; readonly text: string }[] = [
+const releaseNotes: readonly { readonly releaseRanges: readonly ReleaseRange[]; readonly text: Suggestion }[] = [
   {
     releaseRanges: [['1.11.0']],
     text: 'If config.yaml lacks fault_domain_enabled or enable_ipv6, add them and generate the upgrade script again.',
@@ -167,7 +167,7 @@ const releaseNotes: readonly { readonly releaseRanges: readonly ReleaseRange[]; 
       ['2.0.0', '2.0.5'],
       ['2.1.0', '2.1.1'],
     ],
-    text: 'If Metronome jobs are missing after the upgrade, restore them: dcosctl restore latest --only metronome',
+    text: suggest`If Metronome jobs are missing after the upgrade, restore them:  dcosctl restore latest --only metronome`,
   },
   {
     releaseRanges: [
@@ -180,7 +180,7 @@ const releaseNotes: readonly { readonly releaseRanges: readonly ReleaseRange[]; 
 ]
 
 /** Returns the release notes that apply to an upgrade from version `fromVersion` to version `to`. */
-export const getReleaseNotesForUpgrade = (fromVersion: string, to: string): readonly string[] =>
+export const getReleaseNotesForUpgrade = (fromVersion: string, to: string): readonly Suggestion[] =>
   releaseNotes
     .filter(({ releaseRanges }) =>
       releaseRanges.some(

@@ -10,7 +10,7 @@ const unsavedGenconfNote =
   'Backups don\'t save the bootstrap host\'s folder genconf. To include it, set "bootstrap" in the cluster file.'
 
 /** Returns the note for the first backup in a store. Later, `dcosctl check backup-complete` says it. */
-export async function describeUnsavedGenconf(
+export async function findGenconfNotes(
   file: ClusterFile,
   storeName: string,
   { absent }: Manifest,
