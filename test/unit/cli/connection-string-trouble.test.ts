@@ -165,7 +165,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     const run = `${mirror} --expect-plan ${saved} --confirm held`
     await expectRun(`${mirror} --out ${saved}`, 2, '--out saves a plan, so it needs --plan.', env)
     const ticket = await expectRun(`${mirror} --plan --out ${saved}`, 0, 'Will DELETE 2', env)
-    expect(ticket).toMatch(/Made by .*SHA-256.*dcosctl restore RUN-before --only path:\/app --how mirror/s)
+    expect(ticket).toMatch(/Made by .*SHA-256.*dcosctl restore RUN-before --only path:\/app --how overwrite/s)
     await expectRun(`${mirror} --plan --expect-plan ${saved}`, 0, 'still holds', env)
 
     await write(app, toCreate('/held/app/later'))
