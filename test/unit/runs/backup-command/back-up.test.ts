@@ -70,6 +70,14 @@ test.each([
   expect(json).toEqual({ run, status: 'finished', store: 'main', backupWarnings, losses: [], disagreement })
 })
 
+test('a backup without --unattended, as oclif passes that, records its result', async () => {
+  vi.mocked(runWhenNotBusy).mockResolvedValue(left(ofBackup, 'step'))
+
+  const json = await runBackup(output, { ...setUp().flags, unattended: undefined as unknown as boolean })
+
+  expect(json.backupWarnings.join()).not.toContain("can't be saved")
+})
+
 test('only the first backup says that genconf is not saved, and never to cron', async () => {
   const { ctx, main, flags } = setUp()
   const options = { store: main, encryption: 'none', method: 'files' } as const
