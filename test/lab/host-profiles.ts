@@ -1,6 +1,7 @@
 // Makes a node of the lab differ from Debian as the usual hosts of DC/OS do. All of it is simulated.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { bashWithoutTcp } from '../utils/bash-without-tcp.ts'
 import type { NodeFile } from './node-files.ts'
 import { type HostProfile, hostProfiles, type NodeProfiles } from './topology.ts'
 
@@ -36,8 +37,11 @@ const filesOf: Readonly<Record<HostProfile, (image: string) => readonly NodeFile
     { path: 'usr/sbin/ip', content: readFileSync(join(image, 'usr/bin/ip')), mode: 0o755 },
     { path: 'usr/bin/ip', link: 'absent' },
   ],
-  coreos: () => [
+  coreos: image => [
     bashAsSh,
+    { path: 'usr/bin/bash', content: bashWithoutTcp(join(image, 'usr/bin/bash')), mode: 0o755 },
+    // CoreOS has only Nmap's ncat.
+    { path: 'usr/bin/nc', link: 'absent' },
     osRelease('coreos', 'Container Linux by CoreOS'),
     simulation('usr/local/bin/hostname', 'simulated-net-tools-hostname.sh'),
     ...atBoot('lab-read-only-usr', '/bin/mount --bind -o ro /usr /usr'),

@@ -19,6 +19,7 @@ const packages = [
     'procps',
     'iputils-ping',
     'netcat-openbsd',
+    'ncat',
     'xz-utils',
     'unzip',
     'less',

@@ -63,10 +63,9 @@ test.each([
 test('no TypeScript file has shell of several lines, or builds a script from parts', () => {
   const found = sources.flatMap(file => findShell(read(file)).map(text => ({ file, text })))
 
-  // The login shell reads these two, so each is sent as one line.
+  // The login shell reads this one, so it is sent as one line.
   expect(found.toSorted((a, b) => a.file.localeCompare(b.file))).toEqual([
     { file: 'src/clients/ssh/framing.ts', text: expect.stringContaining('ready') },
-    { file: 'src/clients/ssh/relays.ts', text: expect.stringContaining('/dev/tcp') },
   ])
 })
 

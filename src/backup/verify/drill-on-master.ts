@@ -29,6 +29,7 @@ import {
   chooseScratchHeapMb,
   estimateScratchDiskBytes,
   findZookeeperInstallScript,
+  parseCanIsolate,
   parseZookeeperInstall,
   type ScratchServer,
   type ScratchServerOptions,
@@ -105,7 +106,10 @@ export async function prepareTrialRestoreOnMaster(
   return {
     label: `on ${host.name}`,
     async start(port) {
-      const isShared = (await runStep(host, canIsolateScript, { variables: { as: '' } })).trim() !== 'yes'
+      const isShared = !parseCanIsolate(
+        await runStep(host, canIsolateScript, { variables: { as: '' } }),
+        `on ${host.name}`,
+      )
       return startOn(host, { ...zookeeperInstall, port, heapMb, isShared, folder, unit, user, maxSeconds })
     },
     close: tearDownDrill,

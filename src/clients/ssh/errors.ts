@@ -105,7 +105,7 @@ export class LoginRefusedError extends LoggableError {}
 /** sudo requires a password, refuses ours, or does not know the user. */
 export class SudoRefusedError extends LoggableError {}
 
-/** sshd forbids TCP forwarding, and the node has no bash to relay the connection instead. */
+/** sshd forbids TCP forwarding, and the node has no program to relay the connection instead. */
 export class ForwardingRefusedError extends NodeError {}
 
 /** The node itself refused a connection to the port. */

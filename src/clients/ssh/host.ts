@@ -98,7 +98,7 @@ export interface Host {
   converse(script: string, streamOptions: Omit<StreamScriptOptions, 'signal'>): Promise<Duplex>
   /**
    * Opens a TCP connection from the node to `address:port`. Wrap its use in `withSshFailureDetection`.
-   * @throws PortClosedError; ForwardingRefusedError if sshd does not forward and there is no bash
+   * @throws PortClosedError; ForwardingRefusedError if sshd does not forward and no program can relay
    */
   connect(
     port: number,

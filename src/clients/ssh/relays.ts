@@ -1,7 +1,8 @@
-// Relays TCP connections through bash in an SSH session, for nodes whose sshd does not forward.
+// Relays TCP connections through an SSH session, for nodes whose sshd does not forward.
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
+import { readScript } from '../../base/shell/script.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import {
@@ -14,20 +15,13 @@ import {
 import { createScriptOutputParser } from './framing.ts'
 import { rememberTunnelSshConnection } from './tunnels.ts'
 
-/**
- * Connects to address `$2`, port `$3`; `$1` is the token. When either side or the SSH connection closes, `kill 0` ends
- * all its processes, since sshd gives each command its own process group. It must contain no single quotes and no `!`,
- * because the login shell reads it first.
- */
-const relayScript = [
-  'exec 3<>/dev/tcp/$2/$3 || exit',
-  'printf "\\n%s ready\\n" "$1"',
-  '{ cat <&3; kill 0; } & cat >&3',
-  'kill 0',
-].join('; ')
+const relayScript = readScript(import.meta, 'relay.sh')
+
+/** Reads the script from stdin, because the login shell reads the command first. It may be csh, which takes one line. */
+const startRelayCommand = `exec /bin/sh -c 'eval "$(head -c ${Buffer.byteLength(relayScript)})"' dcosctl-relay`
 
 /**
- * Opens TCP connections through bash on a node. The relays use their own SSH connections: with `MaxSessions 1`, a
+ * Opens TCP connections through a script on a node. The relays use their own SSH connections: with `MaxSessions 1`, a
  * long-lived relay would block every script.
  */
 export class TcpRelayPool {
@@ -40,7 +34,7 @@ export class TcpRelayPool {
   }
 
   /**
-   * Opens a TCP connection from the node to `address:port` through a bash relay.
+   * Opens a TCP connection from the node to `address:port` through a relay.
    * @throws PortClosedError, ForwardingRefusedError, NodeUnreachableError, and any error from opening the SSH
    * connection
    */
@@ -48,12 +42,13 @@ export class TcpRelayPool {
     const connectStartMs = performance.now()
     const getLimitsLeft = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - connectStartMs)) })
     const markToken = randomBytes(16).toString('hex')
-    const relayCommand = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${markToken} ${shellQuote(address)} ${port}`
+    const relayCommand = `${startRelayCommand} ${markToken} ${shellQuote(address)} ${port}`
     const { line: connection, channel } = await this.#inTurn(() => this.#session(relayCommand, getLimitsLeft())).catch(
       (error: unknown) => {
         throw convertTimeoutToUnreachableError(error)
       },
     )
+    channel.write(relayScript)
     const relayConnected = waitUntilConnected(channel, markToken, stderr => refusal(nodeName, address, port, stderr))
     relayConnected.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
@@ -104,33 +99,48 @@ function waitUntilConnected(
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
   const outputParser = createScriptOutputParser(markToken, false)
   let stderrTail = ''
+  const isOpen = () => /\/dev\/tcp\/\S+: open\n/.test(stderrTail)
+  const resolveIfConnected = () => {
+    if (!outputParser.isReady || !isOpen()) return
+
+    channel.off('close', onClose)
+    channel.stderr.off('data', onStderr).off('end', onStderrEnd).resume()
+    resolve(channel)
+  }
   const onStderr = (stderrChunk: Buffer) => {
     stderrTail = (stderrTail + stderrChunk.toString()).slice(-4096)
+    resolveIfConnected()
   }
   const onClose = () => reject(stderrToError(stderrTail))
+  // The channel closes only once stdout has been read to its end.
+  const onStderrEnd = () => {
+    if (!isOpen()) channel.resume()
+  }
   const onReadable = () => {
     for (let stdoutChunk: Buffer | null = channel.read(); stdoutChunk !== null; stdoutChunk = channel.read()) {
       const relayedBytes = outputParser.extractOutput(stdoutChunk)
       if (!outputParser.isReady) continue
-      channel.off('readable', onReadable).off('close', onClose)
-      channel.stderr.off('data', onStderr).resume()
+
+      channel.off('readable', onReadable)
       if (relayedBytes.length > 0) channel.unshift(relayedBytes)
-      return resolve(channel)
+      return resolveIfConnected()
     }
   }
-  channel.stderr.on('data', onStderr)
+  channel.stderr.on('data', onStderr).on('end', onStderrEnd)
   channel.on('close', onClose)
   channel.on('readable', onReadable)
   return promise
 }
 
 function refusal(node: string, address: string, port: number, relayStderr: string): Error {
-  const [, bashError] = /\/dev\/tcp\/\S+: (.+)/.exec(relayStderr) ?? []
-  if (bashError === 'Connection refused') return nothingListensError(node, address, port)
-  if (bashError !== undefined && !bashError.startsWith('No such file'))
-    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${bashError}` })
+  const [, reason] = /\/dev\/tcp\/\S+: (.+)/.exec(relayStderr) ?? []
+  if (reason === 'Connection refused') return nothingListensError(node, address, port)
+  if (reason !== undefined)
+    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${reason}` })
   return new ForwardingRefusedError(node, {
-    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(relayStderr)}`,
-    next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],
+    what: `sshd on ${node} does not forward to ${address}:${port}, and no relay can connect there: ${formatOutputTail(relayStderr)}`,
+    next: [
+      `on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install what is missing`,
+    ],
   })
 }

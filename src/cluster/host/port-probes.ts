@@ -14,7 +14,7 @@ export const probePortsScript = readScript(import.meta, 'scripts/probe-ports.sh'
 export const toProbeArgument = ({ host, port, greeting }: ProbeTarget): string =>
   [host, port, ...(greeting ? [greeting] : [])].join('/')
 
-/** Bash's words for a failed connection, and ours. Others, as from a bash without /dev/tcp, prove nothing. */
+/** Bash's words for a failed connection, and ours. Others, as from a missing program, prove nothing. */
 const failures = {
   'no answer': 'no answer',
   'Connection timed out': 'no answer',

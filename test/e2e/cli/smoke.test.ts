@@ -90,6 +90,9 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     await dcosctl('backup')
 
     expect(await dcosctl('backup', 'verify', '--drill', '--age-identity', ageKey)).toContain('no difference')
+    // m3 has the bash of CoreOS.
+    expect(await dcosctl('backup', 'verify', '--drill-on', 'm3', '--age-identity', ageKey)).toContain('no difference')
+    await dcosctl('check', 'masters-can-lead')
     expect(await dcosctl('backup', 'list')).toContain('all')
     const withoutKey = await operator.dcosctl(['inspect', 'zookeeper', 'latest'])
     expect([withoutKey.exit === 0, withoutKey.stderr]).toEqual([false, expect.stringContaining('--age-identity')])

@@ -1,7 +1,9 @@
 // What tests see and do on a lab's cluster behind dcosctl's back: as somebody would who sits at each node's console.
+
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { fourLetterScript } from '../../lab/four-letters.ts'
 import type { Lab } from '../../lab/lab.ts'
 
 export const mastersOf = ({ description }: Lab): readonly string[] => ofRole(description.nodes, 'master')
@@ -53,11 +55,7 @@ export async function changingCallsOfExhibitor(lab: Lab): Promise<string> {
 
 /** What the node's own ZooKeeper server answers to a four-letter word; '' where it is silent for two seconds. */
 export const word = (lab: Lab, node: string, letters: 'srvr' | 'dump' | 'cons'): Promise<string> =>
-  onNode(
-    lab,
-    node,
-    `timeout 2 bash -c 'exec 3<>/dev/tcp/${lab.node(node).address}/2181; printf ${letters} >&3; cat <&3' || true`,
-  )
+  onNode(lab, node, `timeout 2 bash -c '${fourLetterScript(lab.node(node).address, 2181, letters)}' || true`)
 
 export interface Leaders {
   readonly zookeeper: string | undefined

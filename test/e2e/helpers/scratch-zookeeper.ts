@@ -1,7 +1,9 @@
 // A real ZooKeeper server that stands alone on a node of the lab, started on files that are given: what does it hold?
+
 import { z } from 'zod'
 import { until } from '../../lab/deadline.ts'
 import { cheapJava } from '../../lab/ensemble/layout.ts'
+import { fourLetterScript } from '../../lab/four-letters.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { onNode } from './lab-cluster.ts'
 
@@ -45,7 +47,7 @@ export async function startZookeeperOn(lab: Lab, node: string, folder: string): 
     `printf '%s\\n' ${config.join(' ')} > ${folder}/zoo.cfg
     systemd-run --quiet --collect --unit=${unit} ${program} ${folder}/zoo.cfg`,
   )
-  const srvr = `timeout 2 bash -c 'exec 3<>/dev/tcp/127.0.0.1/${port}; printf srvr >&3; cat <&3' 2>/dev/null || true`
+  const srvr = `timeout 2 bash -c '${fourLetterScript('127.0.0.1', port, 'srvr')}' 2>/dev/null || true`
   const zxid = await until('the scratch ZooKeeper server answers', 120, async () => {
     const [, said] = /^Zxid: (0x[0-9a-f]+)$/m.exec(await onNode(lab, node, srvr)) ?? []
     return said

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { shellQuote } from '../../../src/base/text/shell-quote.ts'
 import { isInContainer, runtimeOf } from '../containers/members.ts'
 import { until } from '../deadline.ts'
+import { fourLetterScript } from '../four-letters.ts'
 import type { Lab, LabHost } from '../lab.ts'
 import { asRoot, installServer } from './install.ts'
 import { home, javaOptionsOf, type Layout, type LayoutOptions, layoutSchema, mainClass } from './layout.ts'
@@ -70,7 +71,7 @@ export class Ensemble {
   /** `leader`, `follower`, `observer` or `standalone`; undefined while it does not serve. */
   async modeOf(name: string): Promise<string | undefined> {
     const host = this.lab.node(name)
-    const ask = `exec 3<>/dev/tcp/${host.address}/${this.layout.clientPort}; printf srvr >&3; cat <&3`
+    const ask = fourLetterScript(host.address, this.layout.clientPort, 'srvr')
     return /^Mode: (\w+)$/m.exec(await asRoot(host, `timeout 5 bash -c '${ask}' || true`))?.[1]
   }
 

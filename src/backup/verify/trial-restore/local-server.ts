@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { Duplex, Readable, Writable } from 'node:stream'
 import { promisify } from 'node:util'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
@@ -19,6 +20,7 @@ import {
   canIsolateScript,
   chooseScratchHeapMb,
   findZookeeperInstallScript,
+  parseCanIsolate,
   parseZookeeperInstall,
   type ScratchServer,
   type ScratchServerOptions,
@@ -47,12 +49,21 @@ const getUserFlag = (): string => (process.getuid?.() === 0 ? '' : '-r')
 
 async function canIsolate(): Promise<boolean> {
   const script = withVariables(canIsolateScript, { as: getUserFlag() })
-  return (await promisify(execFile)('/bin/sh', ['-c', script])).stdout.trim() === 'yes'
+  const { stdout } = await promisify(execFile)('/bin/sh', ['-c', script])
+  return parseCanIsolate(stdout, 'on this host')
 }
 
-function relayTo(folder: string, port: number): Duplex {
+/** @throws OperationError with the relay's reason, if it can't connect */
+async function relayTo(folder: string, port: number): Promise<Duplex> {
   const script = withVariables(relayScript, { folder, port, as: getUserFlag() })
-  const { stdin, stdout } = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'pipe', 'ignore'] })
+  const { stdin, stdout, stderr } = spawn('/bin/sh', ['-c', script])
+  const { value: outcome = 'it said nothing' } = await createInterface(stderr)[Symbol.asyncIterator]().next()
+  if (!outcome.endsWith(': open')) {
+    stdin.destroy()
+    stdout.destroy()
+    throw new OperationError(`the relay to it failed: ${outcome}`)
+  }
+
   // Its users see a relay that has ended as a closed connection.
   return Duplex.from({ readable: Readable.toWeb(stdout), writable: Writable.toWeb(stdin) }).on('error', () => {})
 }

@@ -1,5 +1,5 @@
 # Relays to the server that supervise.sh has started in $folder. With $as, that has a namespace of users too.
 : "${folder?}" "${port?}" "${as?}"
-. ./relay.sh
+. ../../../base/shell/connect.sh
 read -r pid <"$folder/pid" || exit
-relay "$port" ${as:+-U --preserve-credentials} -t "$pid"
+relayTo 127.0.0.1 "$port" nsenter -n ${as:+-U --preserve-credentials} -t "$pid"

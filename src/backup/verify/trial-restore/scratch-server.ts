@@ -1,7 +1,7 @@
 // The program and settings of a scratch ZooKeeper, which serves a backup and changes nothing.
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import { OperationError, refusedError } from '../../../base/errors.ts'
+import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import { Secret } from '../../../base/secret.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
@@ -94,6 +94,20 @@ const buildLoginOptions = (folder: string): readonly string[] => [
 
 export const canIsolateScript = readScript(import.meta, 'can-isolate.sh')
 
+/**
+ * Parses the output of `canIsolateScript`.
+ * @throws DcosctlError REFUSED if the server could have a network of its own, but nothing could reach it there
+ */
+export function parseCanIsolate(scriptOutput: string, hostLabel: string): boolean {
+  const answer = scriptOutput.trim()
+  if (answer === '' || answer === 'yes') return answer === 'yes'
+
+  throw refusedError(
+    `A scratch ZooKeeper ${hostLabel} could not be reached: ${answer}.`,
+    'install socat there, or drill on another host: --drill uses this one, and --drill-on the one that you name',
+  )
+}
+
 /** Returns all JVM arguments except the class path and the configuration file. */
 export function buildScratchJavaOptions({ heapMb, folder, isShared }: ScratchServerOptions): readonly string[] {
   return [
@@ -144,9 +158,19 @@ export async function waitUntilScratchServerServes(
   bytesToLoad: number,
 ): Promise<RunningScratchServer> {
   const seconds = Math.round(startupTimeoutMs(bytesToLoad) / 1000)
-  const ask = async () => (await srvrOf(server)) ?? (await server.hasEnded())
+  let lastFailure = ''
+  const ask = async (): Promise<ZookeeperServerState | string | undefined> => {
+    try {
+      return await sendSrvrCommand(await server.dial(), 5_000)
+    } catch (error) {
+      lastFailure = errorMessage(error)
+      return server.hasEnded()
+    }
+  }
+
   const stateOrLogTail = await pollUntil(seconds, ask, answer => answer !== undefined, { intervalMs: 100 })
-  if (stateOrLogTail === undefined) throw new OperationError(`the scratch ZooKeeper did not serve within ${seconds} s`)
+  if (stateOrLogTail === undefined)
+    throw new OperationError(`the scratch ZooKeeper did not serve within ${seconds} s: ${lastFailure}`)
   if (typeof stateOrLogTail !== 'string')
     return { server, serverVersion: stateOrLogTail.version ?? 'unknown', zxid: stateOrLogTail.zxid }
   // That says nothing against the backup.
@@ -156,15 +180,6 @@ export async function waitUntilScratchServerServes(
       'drill on another host, with more free memory: --drill uses this one, and --drill-on the one that you name',
     )
   throw new ScratchServerExitedError(stateOrLogTail)
-}
-
-/** Returns the server's answer to `srvr`, or undefined while it is not serving yet. */
-const srvrOf = async (server: ScratchServer): Promise<ZookeeperServerState | undefined> => {
-  try {
-    return await sendSrvrCommand(await server.dial(), 5_000)
-  } catch {
-    return undefined // The caller reports a server that never starts serving.
-  }
 }
 
 export class ScratchServerExitedError extends OperationError {

@@ -1,5 +1,6 @@
 # Library: looks at a host's ports, and at those of other hosts.
 . ../../../base/shell/common.sh
+. ../../../base/shell/connect.sh
 
 # Long enough for a lost SYN to be sent again twice, which Linux does after one and three seconds.
 probeSeconds=4
@@ -24,9 +25,33 @@ sayFirewallRules() {
   PATH=$PATH:/usr/sbin:/sbin timeout 3 iptables-save 2>/dev/null | sed -n '/^[*]filter/,/^COMMIT/s/^/rule=/p; 5000q'
 }
 
-# probePorts HOST/PORT[/GREETING]...: connects to all at once. Bash reports a failure as `... /dev/tcp/HOST/PORT: WHY`.
-# shellcheck disable=SC2016 # Bash expands it.
+# probePorts HOST/PORT[/GREETING]...: connects to all at once. The last line `... /dev/tcp/HOST/PORT: WHY` of each counts.
 probePorts() {
+  findConnector 2>&1 || return 0
+  if [ "$connector" = bash ]; then
+    probeWithBash "$@"
+    return
+  fi
+
+  (
+    for target; do probeWithHelper "$target" & done
+    wait
+  ) </dev/null 2>&1
+}
+
+probeWithHelper() {
+  host=${1%%/*} port=${1#*/} greeting=
+  case $port in */*) greeting=${port#*/} port=${port%/*} ;; esac
+  chooseHelper "$host" "$port" $probeSeconds || return
+
+  # On a busy host, the helper can take seconds to start. So only its own time limit says something about the port.
+  # shellcheck disable=SC2086 # A command with its arguments.
+  printf %s "$greeting" | LC_ALL=C timeout 20 $helper 2>&1 >/dev/null | sayOutcome "$host" "$port"
+}
+
+# It starts no program for each port, of which a large cluster has hundreds.
+# shellcheck disable=SC2016 # Bash expands it.
+probeWithBash() {
   LC_ALL=C timeout $probeSeconds bash --norc -c 'for target; do
     host=${target%%/*} port=${target#*/} greeting=
     case $port in */*) greeting=${port#*/} port=${port%/*} ;; esac

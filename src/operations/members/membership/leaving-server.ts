@@ -65,7 +65,7 @@ export async function assertServerIsDead(ctx: ClusterContext, check: IsDeadCheck
   if (isDead === undefined)
     throw refusedError(
       `dcosctl can't log in to ${node}, and ${from} could not try whether it is dead.`,
-      `${from} needs timeout, and a bash that has /dev/tcp`,
+      `${from} needs timeout and bash, and socat or ncat if that has no /dev/tcp`,
     )
   if (!isDead)
     throw refusedError(

@@ -6,11 +6,12 @@ fail() { echo "$*" >&2; exit 1; }
 masters() { sed -n '/"masters"/,/]/s/.*"address": "\(.*\)".*/\1/p' /etc/lab/node.json; }
 in_zookeeper() { /opt/lab/bin/node /opt/lab/repo/test/lab/services/prestart.ts "$@"; }
 
-zookeeper_serves() {
-    local said
-    said=$(timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/2181" && printf srvr >&3 && cat <&3' "$1" 2>/dev/null)
-    [[ "$said" == *'Mode: '* ]]
-}
+# The bash of the profile coreos has no /dev/tcp, and the light lab has no ncat.
+ask_zookeeper() {
+    timeout 2 bash -c 'if exec 3<>"/dev/tcp/$0/2181"; then printf srvr >&3 && cat <&3; else printf srvr | ncat "$0" 2181; fi' "$1"
+} 2>/dev/null
+
+zookeeper_serves() { [[ "$(ask_zookeeper "$1")" == *'Mode: '* ]]; }
 
 need_zookeeper() {
     zookeeper_serves "$address" || fail "ZooKeeper on $address neither leads nor follows"
@@ -75,7 +76,7 @@ case "$1" in
         for store in /var/lib/dcos/exhibitor-tls-artifacts/*.jks; do
             if [ -e "$store" ]; then chown root:dcos_exhibitor "$store" && chmod 640 "$store"; fi
         done ;;
-    zookeeper-listens) until : <"/dev/tcp/$address/2181"; do sleep 1; done 2>/dev/null ;;
+    zookeeper-listens) until : <"/dev/tcp/$address/2181" || ncat -z "$address" 2181; do sleep 1; done 2>/dev/null ;;
     dcos-net) follow_masters; take_cluster_id ;;
     # The real one looks every two minutes.
     # It waits on an empty pipe: a `sleep` would be a new process each time, which tests take for a leftover.

@@ -19,15 +19,22 @@ import {
 import { parseHostNetwork, toProbeArgument } from '../../../../src/cluster/host/port-probes.ts'
 import { findFolderProblem, inspectFoldersScript } from '../../../../src/cluster/host/writable-folders.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
+import { connectors, pathWithOnly, whyNoConnectors } from '../../../utils/connectors.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
+import { unless } from '../../../utils/needs.ts'
 import { fakeHost } from './fake-host.ts'
 
 /** @param programs take the place of this machine's */
-async function run(script: string, args: readonly string[], programs: Record<string, string> = {}) {
+async function run(
+  script: string,
+  args: readonly string[],
+  programs: Record<string, string> = {},
+  path = process.env.PATH,
+) {
   const { root, write } = fakeHost()
   for (const [name, text] of Object.entries(programs)) write(`bin/${name}`, `#!/bin/sh\n${text}\n`)
   chmodSync(root, 0o755)
-  const env = { PATH: `${root}/bin:${process.env.PATH}` }
+  const env = { PATH: `${root}/bin:${path}` }
   return (await promisify(execFile)('/bin/sh', ['-c', script, 'sh', ...args], { env })).stdout
 }
 
@@ -40,16 +47,21 @@ describe('a probe', () => {
     return { host: '127.0.0.1', port: (server.address() as AddressInfo).port, greeting: 'ruok', heard, server }
   }
 
-  test('tells an open port from a closed one, and greets the server', async () => {
-    const [open, closed] = [await listen(), await listen()]
-    await once(closed.server.close(), 'close')
+  test.each(connectors)(
+    'with %s tells an open port from a closed one, and greets the server',
+    unless(whyNoConnectors),
+    async connector => {
+      const [open, closed] = [await listen(), await listen()]
+      await once(closed.server.close(), 'close')
 
-    const network = parseHostNetwork('127.0.0.1', await run(agentElectionScript, [open, closed].map(toProbeArgument)))
+      const output = await run(agentElectionScript, [open, closed].map(toProbeArgument), {}, pathWithOnly(connector))
+      const network = parseHostNetwork('127.0.0.1', output)
 
-    expect([open, closed].map(network.getOutcome)).toEqual(['open', 'refused'])
-    expect([open, closed].map(({ port }) => network.openPorts.has(port))).toEqual([true, false])
-    expect(await open.heard).toBe('ruok')
-  })
+      expect([open, closed].map(network.getOutcome)).toEqual(['open', 'refused'])
+      expect([open, closed].map(({ port }) => network.openPorts.has(port))).toEqual([true, false])
+      expect(await open.heard).toBe('ruok')
+    },
+  )
 
   test('that hangs is given up', async () => {
     const open = await listen()
@@ -58,6 +70,43 @@ describe('a probe', () => {
     })
 
     expect(parseHostNetwork('127.0.0.1', output).getOutcome(open)).toBe('no answer')
+  })
+
+  test.each([
+    ['ncat', 'Ncat: TIMEOUT.', 'no answer'],
+    ['ncat', 'Ncat: Connection timed out.', 'no answer'],
+    ['ncat', 'Ncat: No route to host.', 'no route to host'],
+    ['socat', '2027/01/10 01:59:10 socat[7] E connecting to AF=2 127.0.0.1:2181: Connection timed out', 'no answer'],
+    // A busy host has not even started it in time.
+    ['ncat', 'Ncat: Version 7.93 ( https://nmap.org/ncat )', undefined],
+  ])('with %s, which ends with "%s", has the outcome %s', async (program, lastWords, outcome) => {
+    const target = { host: '127.0.0.1', port: 2181 }
+    const programs = { [program]: `echo '${lastWords}' >&2` }
+
+    const output = await run(agentElectionScript, [toProbeArgument(target)], programs, pathWithOnly('nothing'))
+
+    expect(parseHostNetwork('127.0.0.1', output).getOutcome(target)).toBe(outcome)
+  })
+
+  test.each([
+    ['no other program', {}],
+    ["OpenBSD's nc under the name ncat", { ncat: 'echo "ncat: invalid option -- -" >&2; exit 1' }],
+  ])('is not tried with a bash without /dev/tcp and %s', async (_, programs) => {
+    const open = await listen()
+
+    const output = await run(agentElectionScript, [toProbeArgument(open)], programs, pathWithOnly('nothing'))
+
+    expect(parseHostNetwork('127.0.0.1', output).getOutcome(open)).toBeUndefined()
+  })
+
+  test('gives socat no options in the name of a host', unless(whyNoConnectors), async () => {
+    const { port } = await listen()
+    const target = { host: `127.0.0.1:${port},retry=1`, port }
+
+    const output = await run(agentElectionScript, [toProbeArgument(target)], {}, pathWithOnly('socat'))
+
+    expect(output).toContain('is no address')
+    expect(parseHostNetwork('127.0.0.1', output).getOutcome(target)).toBeUndefined()
   })
 
   test('is not tried without bash', async () => {

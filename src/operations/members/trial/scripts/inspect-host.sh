@@ -2,6 +2,7 @@
 # $beforeBoot is true if the start will be a boot's. $podmanContainer and $jaasFile may be empty.
 : "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}" "${podmanContainer?}" "${jaasFile?}"
 : "${hasEmptyData?}"
+. ../../../../base/shell/connect.sh
 . ./unit-on-disk.sh
 . ./choose-data-files.sh
 . ../../scripts/sockets.sh
@@ -9,6 +10,7 @@ PATH=$PATH:/usr/sbin:/sbin
 emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\n' "${2-}"; }
 {
   for program in unshare nsenter ip bash; do command -v $program >/dev/null || echo "it has no $program"; done
+  findConnector 2>&1
   unshare -m -n -p -f true 2>/dev/null || echo 'it allows no namespaces'
   grep -qw overlay /proc/filesystems || modinfo overlay >/dev/null 2>&1 || echo 'its kernel has no overlayfs'
 } | emit lacks
