@@ -1,6 +1,8 @@
 // Selects health checks by name, and runs them with the limits of the cluster file.
 
 import { usageError } from '../../base/errors.ts'
+import { suggest } from '../../base/text/suggestion.ts'
+import { findClosestWord } from '../../cli/did-you-mean.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { getHealthChecksForClusterKind } from '../checks/index.ts'
 import { askHealthChecks } from './ask-in-parallel.ts'
@@ -46,5 +48,28 @@ function assertLimitsApply(configuredCheckIds: readonly string[], knownChecks: r
 function assertKnownChecks(checkIds: readonly string[], healthChecks: readonly HealthCheck[]): void {
   const unknownId = checkIds.find(checkId => !healthChecks.some(({ id }) => id === checkId))
   if (unknownId === undefined) return
-  throw usageError(`There is no check named ${unknownId}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
+
+  const similarIds = findSimilarIds(
+    unknownId,
+    healthChecks.map(({ id }) => id),
+  )
+  const guesses = similarIds.length > 0 ? [`did you mean ${similarIds.join(' or ')}?`] : []
+  throw usageError(
+    `There is no check named ${unknownId}.`,
+    ...guesses,
+    suggest`see all checks, with their results:  dcosctl check --all`,
+  )
+}
+
+/** Returns the id of which this is a misspelling, or else the three that share most words with it. */
+function findSimilarIds(typedId: string, knownIds: readonly string[]): readonly string[] {
+  const closestId = findClosestWord(typedId, knownIds)
+  if (closestId !== undefined) return [closestId]
+
+  const typedWords = new Set(typedId.toLowerCase().split(/[-_ ]/))
+  const countSharedWords = (id: string) => typedWords.intersection(new Set(id.split('-'))).size
+  return knownIds
+    .filter(id => countSharedWords(id) > 0)
+    .toSorted((a, b) => countSharedWords(b) - countSharedWords(a))
+    .slice(0, 3)
 }

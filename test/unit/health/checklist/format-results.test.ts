@@ -79,12 +79,16 @@ describe('asking', () => {
     expect(check?.saw).toBe('2.1.1 on a3, m1 to m3; 2.2.1 on a1')
   })
 
-  test('a name that is no check is refused with those that are', () => {
-    expect(() => selectHealthChecks('one-leader', false)).toThrow(
+  test.each([
+    ['one-verison', ['did you mean one-version?']],
+    ['quorum', [expect.stringMatching(/^did you mean .*zookeeper-quorum.{0,50}$/)]],
+    ['xyz', []],
+  ])('%s, which is no check, is refused with similar names', (name, guesses) => {
+    expect(() => selectHealthChecks(name, false)).toThrow(
       expect.objectContaining({
-        message: 'There is no check named one-leader.',
+        message: `There is no check named ${name}.`,
         exitCode: 2,
-        next: [expect.stringContaining('all-serving, zookeeper-quorum')],
+        next: [...guesses, 'see all checks, with their results:  dcosctl check --all'],
       }),
     )
     expect(selectHealthChecks('one-version', false).map(({ id }) => id)).toEqual(['one-version'])
