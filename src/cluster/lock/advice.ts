@@ -19,6 +19,8 @@ export interface WorkstationInfo {
   readonly host: string
   /** Whether this user has the run's journal on this workstation. */
   readonly hasJournal: boolean
+  /** True if that journal has not grown for an hour. */
+  readonly isJournalSilent?: boolean
   /** The journal's folder on this host, and its default path on another host, relative to the home folder there. */
   readonly journal: { readonly localPath: string; readonly remotePath: string }
   /** Returns true if this process is running on this workstation. */
@@ -49,9 +51,11 @@ export function suggestForLock(
       `wait for it, or ask ${holderUser} on ${host}`,
       suggest`if that process is dead, try again in a minute:  dcosctl status`,
     ]
-  if (localWorkstation.isAlive(pid))
-    return [suggest`wait for it:  dcosctl status`, suggest`or stop it at a safe point:  kill ${pid}`]
-  return buildHintsSafestFirst(lockingRun, localWorkstation, backupIdBeforeRun)
+  if (!localWorkstation.isAlive(pid)) return buildHintsSafestFirst(lockingRun, localWorkstation, backupIdBeforeRun)
+
+  const waitSuggestion = suggest`wait for it:  dcosctl status`
+  if (!localWorkstation.isJournalSilent) return [waitSuggestion]
+  return [waitSuggestion, suggest`it has been silent for over an hour; if it hangs, stop it:  kill ${pid}`]
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
@@ -114,7 +118,9 @@ export function getWorkstationInfo(cluster: string, run: string): WorkstationInf
   const folder = getRunFolder(getRunsFolder(process.env, cluster), run)
   const journalStat = statSync(getJournalPath(folder), { throwIfNoEntry: false })
   const journal = { localPath: folder, remotePath: relative(homedir(), getRunFolder(getRunsFolder({}, cluster), run)) }
-  return { user, host, hasJournal: journalStat !== undefined && journalStat.size > 0, journal, isAlive: isProcessAlive }
+  const hasJournal = journalStat !== undefined && journalStat.size > 0
+  const isJournalSilent = hasJournal && Date.now() - journalStat.mtimeMs > 3_600_000
+  return { user, host, hasJournal, isJournalSilent, journal, isAlive: isProcessAlive }
 }
 
 /**

@@ -27,7 +27,12 @@ test.each([
   [
     'its process lives here: it is not to be resumed',
     suggestForLock(upgrade, ana, { ...desk, ...alive }),
-    ['wait for it:  dcosctl status', 'or stop it at a safe point:  kill 11'],
+    ['wait for it:  dcosctl status'],
+  ],
+  [
+    'its process lives here, but may hang: only then may it be stopped',
+    suggestForLock(upgrade, ana, { ...desk, ...alive, isJournalSilent: true }),
+    ['wait for it:  dcosctl status', 'it has been silent for over an hour; if it hangs, stop it:  kill 11'],
   ],
   [
     'its process is on another host, where nobody here can look',
