@@ -179,6 +179,8 @@ export function formatPruneTable({ plan, decisions, takenAt, clockDependentBacku
     formatAge(takenAt.get(backupName) ?? now, now, 1),
     clockDependentBackups.has(backupName) ? `${because}; only if the store's clock agrees` : because,
   ])
+  // The name of a backup from before a restore is longer than the others.
+  const columnWidths = [6, decisions.reduce((width, { backup }) => Math.max(width, backup.length), 0), 9]
   const leftoverTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
   const footerLines = [...leftoverTitles, ...plan.notes.filter(({ topic }) => !topic).map(fromSuggestionValue)].flatMap(
     footerNote => wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
@@ -186,7 +188,9 @@ export function formatPruneTable({ plan, decisions, takenAt, clockDependentBacku
   const headline = `${plan.title}: ${clockDependentBackups.size > 0 ? 'up to ' : ''}${tableRows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${tableRows.length} will be deleted.`
   return [
     headline,
-    ...(tableRows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], tableRows, [6, 23, 9], false)]),
+    ...(tableRows.length === 0
+      ? []
+      : ['', formatTable(['', 'backup', 'age', 'reason'], tableRows, columnWidths, false)]),
     ...(footerLines.length === 0 ? [] : ['', ...footerLines]),
   ].join('\n')
 }

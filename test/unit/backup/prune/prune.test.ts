@@ -114,6 +114,17 @@ test('what no rule keeps is removed to the last file, its record with it; a seco
   expect(await actionsOf(worldOf(store))).toEqual([])
 })
 
+test('the table keeps the name of a backup from before a restore on one line', async () => {
+  await takeAll()
+  const prunePlan = await planPrune(worldOf(store), now)
+  const decisions = prunePlan.decisions.map(decision => ({ ...decision, backup: `${decision.backup}-before` }))
+
+  const text = formatPruneTable({ ...prunePlan, decisions }, now)
+
+  expect(text).toContain('keep   2026-11-21T020000Z-7f3a-before ')
+  expect(text.split('\n').filter(line => /^(keep|delete| )/.test(line) && line.length > 80)).toEqual([])
+})
+
 test('the table names every backup, its fate and the reason, and what is left alone', async () => {
   await takeAll()
   await takeBackupAt(store, { ...cluster, id: 'ffffffff-0000-4000-8000-00000000cafe' }, '2026-11-19T02')
