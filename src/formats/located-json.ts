@@ -1,6 +1,7 @@
 // Parses JSON with optional comments, and records the position of each value.
 
-import type { DocumentWithSourcePositions, ParsedDocument, ValuePath } from './located-text.ts'
+import type { DocumentWithSourcePositions, ParsedDocument, ParseProblem, ValuePath } from './located-text.ts'
+import { findMarkdownFence } from './markdown-fence.ts'
 import { maxNestingDepth } from './yaml-limits.ts'
 
 // Time and memory depend on these numbers, not on the bytes. An app has about 100 values, 20 of them objects or lists.
@@ -33,16 +34,28 @@ export function parseJsonWithLocations(text: string): ParsedDocument {
   if (text.trim() === '') return { problems: [{ line: 1, says: 'it is empty' }] }
   const scanner = new Scanner(text)
   try {
-    return locate(text, JSON.parse(scanner.scanAll()), scanner.positions)
+    const document = locate(text, JSON.parse(scanner.scanAll()), scanner.positions)
+    return { ...document, notStrictJson: describeLeftOut(text, scanner.firstLeftOutOffset) }
   } catch (error) {
-    if (error instanceof NotJson) return { problems: [{ line: lineCounter(text)(error.offset), says: error.message }] }
-    throw error
+    if (!(error instanceof NotJson)) throw error
+    return { problems: [findMarkdownFence(text) ?? { line: lineCounter(text)(error.offset), says: error.message }] }
   }
+}
+
+function describeLeftOut(text: string, offset: number): ParseProblem | undefined {
+  const char = text[offset]
+  if (char === undefined) return undefined
+
+  const line = lineCounter(text)(offset)
+  if (char === ',') return { line, says: 'a comma before a closing bracket' }
+  return { line, says: char === '/' || char === '#' ? 'a comment' : 'an unusual space' }
 }
 
 /** Checks the text and records positions. It leaves the values to JSON.parse, which builds them faster and smaller. */
 class Scanner {
   readonly positions: Positions
+  /** Where the text first differs from strict JSON. */
+  firstLeftOutOffset = Infinity
   readonly #text: string
   #offset = 0
   #valueCount = 0
@@ -88,12 +101,14 @@ class Scanner {
   }
 
   #leaveOut(cutStart: number, cutEnd: number): void {
+    this.firstLeftOutOffset = Math.min(this.firstLeftOutOffset, cutStart)
     const textBeforeCut = this.#text.slice(this.#keptUpTo, cutStart).trim()
     if (textBeforeCut !== '') this.#keptPieces.push(textBeforeCut)
     this.#keptUpTo = cutEnd
   }
 
   #leaveOutLastComma(commaOffset: number): void {
+    this.firstLeftOutOffset = Math.min(this.firstLeftOutOffset, commaOffset)
     if (commaOffset >= this.#keptUpTo) this.#leaveOut(commaOffset, commaOffset + 1)
     else this.#keptPieces.push(this.#keptPieces.pop()?.slice(0, -1) ?? '')
   }

@@ -1,6 +1,7 @@
 // Parses YAML or JSON, and records the line of each value.
 
 import { Document, isMap, isScalar, LineCounter, parseAllDocuments, parseDocument, visit } from 'yaml'
+import { findMarkdownFence } from './markdown-fence.ts'
 import { withUnicodeSpaceErrors } from './unicode-spaces.ts'
 import {
   checkYamlExpansionLimits,
@@ -15,6 +16,8 @@ type Range = readonly [from: number, to: number]
 
 export interface DocumentWithSourcePositions {
   readonly value: unknown
+  /** The first thing in a JSON text that we read, but that strict parsers refuse. */
+  readonly notStrictJson?: ParseProblem | undefined
   /** Returns the line of the key or, if it does not exist, of its nearest parent. */
   lineOf(valuePath: ValuePath): number
   /** Returns the value's start offset and exclusive end offset, or undefined if it does not exist. */
@@ -37,7 +40,7 @@ export const parseYamlWithLocations = (yamlText: string): ParsedDocument =>
   withLines(yamlText, lineCounter => {
     const yamlDocument = parseDocument(yamlText, { ...options, lineCounter })
     const parseProblems = mistakesIn(yamlDocument, lineCounter)
-    if (parseProblems.length > 0) return { problems: withUnicodeSpaceErrors(yamlText, parseProblems) }
+    if (parseProblems.length > 0) return { problems: explainProblems(yamlText, parseProblems) }
     checkYamlExpansionLimits([yamlDocument.contents])
     return locate(yamlDocument, yamlDocument.toJS(), lineCounter)
   })
@@ -47,7 +50,7 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
   withLines(text, lineCounter => {
     const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
     const parseProblems = documents.flatMap(document => mistakesIn(document, lineCounter))
-    if (parseProblems.length > 0) return { problems: withUnicodeSpaceErrors(text, parseProblems) }
+    if (parseProblems.length > 0) return { problems: explainProblems(text, parseProblems) }
     const rootNodes = documents.map(document => document.contents)
     checkYamlExpansionLimits(rootNodes)
     const badLines = new Set(documents.flatMap(misreadSpaces).map(spaceOffset => lineCounter.linePos(spaceOffset).line))
@@ -60,6 +63,12 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
       ? locate(firstDocument, documentValues[0], lineCounter)
       : locate(new Document(rootNodes), firstDocument ? documentValues : null, lineCounter)
   })
+
+/** Names what was pasted along with the text, in place of the errors that follow from it. */
+function explainProblems(text: string, parseProblems: readonly ParseProblem[]): readonly ParseProblem[] {
+  const fence = findMarkdownFence(text)
+  return fence ? [fence] : withUnicodeSpaceErrors(text, parseProblems)
+}
 
 function withLines(yamlText: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
   // The parser would take it for one line, and a file that begins with a comment for empty.

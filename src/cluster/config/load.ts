@@ -248,8 +248,11 @@ const typeMessages: Readonly<Record<string, string>> = {
   boolean: 'must be true or false',
 }
 
-const wrongType = ({ expected, message }: z.core.$ZodIssueInvalidType): string =>
-  message.endsWith('received undefined') ? 'is missing' : (typeMessages[expected] ?? rewordZodMessage(message))
+function wrongType({ expected, message }: z.core.$ZodIssueInvalidType): string {
+  if (message.endsWith('received undefined')) return 'is missing'
+  if (message.endsWith('received null') && expected === 'string') return 'has no value; write one after the colon'
+  return typeMessages[expected] ?? rewordZodMessage(message)
+}
 
 const deepest = (issues: readonly z.core.$ZodIssue[]): number => Math.max(0, ...issues.map(issue => issue.path.length))
 

@@ -10,7 +10,7 @@ import type { LintExceptions } from './exceptions.ts'
 import type { LintFix } from './fix.ts'
 import { findMarathonValidationIssues } from './marathon-validation.ts'
 import type { LintProblem, LintRuleInfo, LiveMarathonAndAgents } from './rule.ts'
-import { emptyFileRule, riskLintRules, unparsableFileRule } from './rules/index.ts'
+import { emptyFileRule, notStrictJsonRule, riskLintRules, unparsableFileRule } from './rules/index.ts'
 import { validationIssueToLintProblem } from './rules/marathon.ts'
 import { normalizeAppOrPod } from './workload.ts'
 
@@ -66,6 +66,17 @@ export const reportEmptyFile = (filePath: string): LintResult =>
     suggestion: 'write its definition again, or remove the file',
   })
 
+function findNotStrictJson({ file, notStrictJson }: LintSource): readonly LintFinding[] {
+  if (!notStrictJson) return []
+
+  return reportWholeFile(notStrictJsonRule, {
+    file,
+    line: notStrictJson.line,
+    message: `The file has ${notStrictJson.says}, which JSON does not allow.`,
+    suggestion: 'remove it, if other tools read this file',
+  }).findings
+}
+
 /**
  * Checks one source against all rules.
  * @throws DcosctlError USAGE if there are too many findings
@@ -78,7 +89,7 @@ export function lintDefinitions(
   const rootValue = new DefinitionValueWithPath(source.value)
   const definitions = findDefinitions(rootValue)
   const appAndPodDefinitions = definitions.filter(definition => definition.kind !== 'group')
-  const findings: LintFinding[] = []
+  const findings: LintFinding[] = [...findNotStrictJson(source)]
   const fixes: LintFix[] = []
   const addFinding = (
     appId: string,

@@ -88,6 +88,8 @@ stoer: { directory: /backups }
 
   test.each([
     [good.replace(/^cluster:.*\n/m, ''), 'cluster', 'is missing'],
+    [good.replace('user: core', 'user: '), 'ssh.user', 'has no value; write one after the colon'],
+    [`\`\`\`yaml\n${good}\`\`\`\n`, '', 'there is a Markdown fence; delete the lines that begin with ```'],
     [good.replace('user: core', 'user: 7'), 'ssh.user', 'must be text; put it in quotes'],
     [good.replace(/^masters:\n(.*\n){3}/m, 'masters: m1\n'), 'masters', 'must be a list'],
     [

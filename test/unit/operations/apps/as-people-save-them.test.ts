@@ -100,3 +100,24 @@ test.each([
 
   expect(findings).toMatchObject([{ rule: 'broken-file', message: expect.stringContaining(says) }])
 })
+
+test.each([
+  ['web.yaml', '\n```yaml\nid: /web\n```\n', 2],
+  ['web.yaml', 'id: /web\ncmd: ./web\n```\n', 3],
+  ['web.json', `\`\`\`json\n${web}\`\`\`\n`, 1],
+])('a Markdown fence that was pasted into %s is named', async (name, text, line) => {
+  const { findings } = await lintAppFiles([folderWith({ [name]: text })])
+
+  expect(findings).toMatchObject([{ rule: 'broken-file', line, message: expect.stringContaining('Markdown fence') }])
+})
+
+test.each([
+  ['{"id": "/web",\n"cmd": "./web",\n}', [{ line: 2, message: expect.stringContaining('a comma before') }]],
+  ['{"id": "/web",\n"args": ["a", // b\n]}', [{ line: 2, message: expect.stringContaining('a comma before') }]],
+  ['// The shop\n{"id": "/web", "cmd": "./web"}', [{ line: 1, message: expect.stringContaining('a comment') }]],
+  ['\uFEFF{"id": "/web", "cmd": "./web ,} // ```"}', []],
+])('lint says what other tools would refuse in %j', async (text, expected) => {
+  const { findings } = await lintAppFiles([folderWith({ 'web.json': text })])
+
+  expect(findings.filter(({ rule }) => rule === 'not-strict-json')).toMatchObject(expected)
+})

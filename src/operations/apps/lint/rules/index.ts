@@ -73,4 +73,15 @@ export const emptyFileRule = {
   why: 'A template step that fails often leaves an empty file. Its app is not deployed, and `apps apply --prune` refuses to run.',
 } as const satisfies LintRuleInfo
 
-export const allLintRules: readonly LintRuleInfo[] = [unparsableFileRule, emptyFileRule, ...validationAndRiskLintRules]
+export const notStrictJsonRule = {
+  id: 'not-strict-json',
+  severity: 'note',
+  why: 'JSON allows no comments, and no comma before a closing bracket. dcosctl reads such a file, but other tools may refuse it.',
+} as const satisfies LintRuleInfo
+
+export const allLintRules: readonly LintRuleInfo[] = [
+  unparsableFileRule,
+  emptyFileRule,
+  notStrictJsonRule,
+  ...validationAndRiskLintRules,
+]
