@@ -6,9 +6,10 @@ fail() { echo "$*" >&2; exit 1; }
 masters() { sed -n '/"masters"/,/]/s/.*"address": "\(.*\)".*/\1/p' /etc/lab/node.json; }
 in_zookeeper() { /opt/lab/bin/node /opt/lab/repo/test/lab/services/prestart.ts "$@"; }
 
-# The bash of the profile coreos has no /dev/tcp, and the light lab has no ncat.
+# The bash of the profile coreos has no /dev/tcp. ncat is slow to start, so other nodes do without it.
 ask_zookeeper() {
-    timeout 2 bash -c 'if exec 3<>"/dev/tcp/$0/2181"; then printf srvr >&3 && cat <&3; else printf srvr | ncat "$0" 2181; fi' "$1"
+    timeout 2 bash -c 'if exec 3<>"/dev/tcp/$0/2181"; then printf srvr >&3 && cat <&3
+        elif grep -qs ID=coreos /etc/os-release; then printf srvr | ncat "$0" 2181; fi' "$1"
 } 2>/dev/null
 
 zookeeper_serves() { [[ "$(ask_zookeeper "$1")" == *'Mode: '* ]]; }
@@ -76,7 +77,7 @@ case "$1" in
         for store in /var/lib/dcos/exhibitor-tls-artifacts/*.jks; do
             if [ -e "$store" ]; then chown root:dcos_exhibitor "$store" && chmod 640 "$store"; fi
         done ;;
-    zookeeper-listens) until : <"/dev/tcp/$address/2181" || ncat -z "$address" 2181; do sleep 1; done 2>/dev/null ;;
+    zookeeper-listens) until : <"/dev/tcp/$address/2181" || { grep -qs ID=coreos /etc/os-release && ncat -z "$address" 2181; }; do sleep 1; done 2>/dev/null ;;
     dcos-net) follow_masters; take_cluster_id ;;
     # The real one looks every two minutes.
     # It waits on an empty pipe: a `sleep` would be a new process each time, which tests take for a leftover.
