@@ -69,6 +69,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
       name: args.check,
       failOn,
       colours: this.hasColours(),
+      isJson: this.jsonEnabled(),
     })
   }
 }

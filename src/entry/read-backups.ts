@@ -6,6 +6,7 @@ import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
 import { type TypedFlags, verifyBackupsInEveryStore } from '../backup/verify/verify-backups.ts'
 import { getUserName } from '../base/user-name.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
+import { toErrorJson } from '../cli/failure.ts'
 import type { ConfigFlag, StoreFlags } from '../cluster/context/open-store.ts'
 import { withChosenStore } from '../cluster/context/stores.ts'
 import { withCluster } from '../cluster/open.ts'
@@ -36,7 +37,8 @@ export async function runBackupVerify(command: BaseCommand, name: string | undef
   })
   command.printResult(text)
   if (error) command.showFailure(error)
-  return json
+  // The other fields may all be well, as when only a copy or an unreadable backup has failed.
+  return { ...json, error: error && toErrorJson(error).error }
 }
 
 interface ExtractFlags extends StoreFlags, Pick<ConsentFlags, 'accept' | 'reason'> {

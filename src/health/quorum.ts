@@ -1,5 +1,6 @@
 // Decides from the answers of the masters whether ZooKeeper and Mesos serve.
 
+import { hasLostReplicatedLogQuorum, type MasterHealth } from '../clients/mesos/master.ts'
 import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
 import {
   getQueryValueIfAnswered,
@@ -41,6 +42,12 @@ export const countZookeeperQuorum = (modes: readonly QueryResult<string>[]): Quo
     mode => mode !== 'read-only' && !isStandaloneAmongOthers({ value: mode }, modes),
     isLeaderMode,
   )
+
+export function getMesosMasterState(masterHealth: MasterHealth, masterCount: number): MesosMasterState {
+  const { standing, recovered } = masterHealth
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
+  return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
+}
 
 export const countMesosQuorum = (states: readonly QueryResult<MesosMasterState>[]): Quorum =>
   count(

@@ -186,7 +186,7 @@ export function createHealthCheckDataSource(
   }
 }
 
-const queryEach = <T>(
+export const queryEach = <T>(
   nodes: readonly NodeName[],
   queryNode: (node: NodeName) => Promise<T>,
 ): Promise<readonly PerNodeResult<T>[]> =>

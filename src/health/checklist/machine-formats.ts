@@ -31,6 +31,16 @@ export function formatChecksAsPrometheus(
   ])
 }
 
+/** The node exporter goes on serving a file that nobody renews, and its old results would read as today's. */
+export const buildTimestampGauge = (
+  { name, id }: { readonly name: string; readonly id: string },
+  now: Date,
+): PrometheusMetric => ({
+  name: 'dcosctl_check_timestamp_seconds',
+  help: 'When the checks ended.',
+  samples: [{ value: Math.floor(now.getTime() / 1000), labels: { cluster: name, cluster_id: id } }],
+})
+
 /** Returns JUnit XML. Findings below severity `failOn` appear as skipped, so they don't fail a pipeline. */
 export function formatChecksAsJunit(cluster: string, results: readonly HealthCheckResult[], failOn: Severity): string {
   const failsPipeline = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)

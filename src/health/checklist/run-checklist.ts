@@ -34,9 +34,10 @@ import {
 import type { CheckHistory, HealthCheck, HealthCheckResult } from './health-check.ts'
 import type { HealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
-import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
+import { buildTimestampGauge, formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
 import { findUnnoticedBackupFailures, runChecksWithDiagnosis } from './name-causes.ts'
+import { collectQuorumGauges } from './quorum-gauges.ts'
 import { runHealthChecks, selectHealthChecks } from './select-checks.ts'
 
 export interface CheckFlags extends ConfigFlag {
@@ -49,6 +50,7 @@ export interface CheckFlags extends ConfigFlag {
   readonly format: 'text' | 'prometheus' | 'junit'
   readonly scriptUrl: string | undefined
   readonly colours: boolean
+  readonly isJson: boolean
 }
 
 /** Returns the kind of cluster in the cluster file, or undefined if it can't be loaded: --explain works without one. */
@@ -90,18 +92,21 @@ export async function runCheckCommand(
     const pendingLosses =
       name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedBackupFailures(ctx) : []
     const pendingLossResults = name === undefined && hasBasicChecks && !all ? runLossChecks(ctx) : undefined
+    const pendingQuorumGauges = format === 'prometheus' ? collectQuorumGauges(ctx, runnable) : []
     const { checks: chosenResults, causes } = shouldDiagnose
       ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
       : { checks: await executeChecks(runnable), causes: [] }
     const hasFailed = chosenResults.some(({ healthy, severity }) => !healthy && severity === 'error')
-    // If checks failed, wait only a second for the backup store.
+    // Beside a failure, a person need not wait for the store. A script would take a check that is left out for passed.
+    const mayLeaveOutLosses = hasFailed && format === 'text' && !flags.isJson
     const unlessSlow = <T>(pending: Promise<readonly T[]> | readonly T[]) =>
-      hasFailed ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
-    const [lossResults, silentLosses] = await Promise.all([
+      mayLeaveOutLosses ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
+    const [lossResults, silentLosses, quorumGauges] = await Promise.all([
       unlessSlow(pendingLossResults ?? []),
       unlessSlow(pendingLosses),
+      pendingQuorumGauges,
     ])
-    const results = [...chosenResults, ...lossResults.filter(({ unknown }) => !(unknown && hasFailed))]
+    const results = [...chosenResults, ...lossResults.filter(({ unknown }) => !(unknown && mayLeaveOutLosses))]
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
     const resultsWithoutCause = results.filter(({ cause }) => cause === undefined)
@@ -117,7 +122,12 @@ export async function runCheckCommand(
       results.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOnSeverity))
     const rows = withoutRepeatedLoginErrors(results, causes)
     const rendererByFormat = {
-      prometheus: () => formatChecksAsPrometheus(clusterIdentity, results, gauges),
+      prometheus: () =>
+        formatChecksAsPrometheus(clusterIdentity, results, [
+          buildTimestampGauge(clusterIdentity, new Date()),
+          ...quorumGauges,
+          ...gauges,
+        ]),
       junit: () => formatChecksAsJunit(clusterIdentity.name, results, failOnSeverity),
       text: () =>
         [

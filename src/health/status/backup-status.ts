@@ -14,8 +14,10 @@ import { lastBackupFileName } from '../../cluster/discovery/written-backups.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { HasClusterKind } from '../../plan/facts/cluster-kind.ts'
 import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
-import { getScheduleMetadata } from '../../schedule/installed.ts'
+import { getScheduleMetadata, type InstalledSchedule } from '../../schedule/installed.ts'
 import { findSchedulesByOwner } from '../../schedule/owner.ts'
+import { readScheduleResults } from '../../schedule/results.ts'
+import { findLastBackupProblem, type ScheduleProblem } from '../../schedule/schedule-health.ts'
 import { findScheduleProblems } from '../../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
@@ -134,7 +136,7 @@ export async function getBackupStatus(
   }
 }
 
-/** With a schedule, the row about that tells how the last backup ended. */
+/** The failure of a scheduled backup is left to the row about the schedule. */
 async function describeLocalTrouble({ file, signing, stateFolder }: ClusterContext): Promise<readonly string[]> {
   const key = await signing.ownKey()
   if (key.kind === 'unusable')
@@ -144,7 +146,7 @@ async function describeLocalTrouble({ file, signing, stateFolder }: ClusterConte
     () => undefined,
   )
   if (!record?.ended || ['DONE', 'SKIPPED'].includes(record.ended.code)) return []
-  if ((await findSchedulesByOwner(file)).own.length > 0) return []
+  if (record.isScheduled !== false && (await findSchedulesByOwner(file)).own.length > 0) return []
   return [`The last backup from this host ended with exit ${record.ended.exit}: ${record.ended.what}`]
 }
 
@@ -189,21 +191,47 @@ export type BackupScheduleStatus = {
   readonly cron: string
   readonly problems: readonly string[]
   readonly next?: readonly Suggestion[]
+  /** Why its last result is unknown. That is no problem of the schedule: it may run under another account. */
+  readonly lastTrouble?: string | undefined
 } | null
 
 export async function getLocalScheduleStatus(clusterFile: ClusterFile): Promise<BackupScheduleStatus> {
   const { own: schedules } = await findSchedulesByOwner(clusterFile)
   if (schedules.length === 0) return null
-  const problems = (await Promise.all(schedules.map(installed => findScheduleProblems(installed, new Date())))).flat()
+
+  const findings = await Promise.all(schedules.map(schedule => inspectSchedule(schedule, new Date())))
+  const problems = findings.flatMap(finding => finding.problems)
+  const lastTrouble = findings.find(finding => finding.lastTrouble !== undefined)?.lastTrouble
   const [firstCron = '?'] = schedules.flatMap(installedSchedule => getScheduleMetadata(installedSchedule)?.cron ?? [])
-  return { cron: firstCron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
+  return {
+    cron: firstCron,
+    problems: problems.map(({ what }) => what),
+    next: problems.map(({ next }) => next),
+    lastTrouble,
+  }
+}
+
+async function inspectSchedule(
+  schedule: InstalledSchedule,
+  now: Date,
+): Promise<{ readonly problems: readonly ScheduleProblem[]; readonly lastTrouble?: string }> {
+  const [problems, results] = await Promise.all([
+    findScheduleProblems(schedule, now),
+    readScheduleResults(schedule, now),
+  ])
+  const last = results?.last
+  if (!last) return { problems }
+  if ('trouble' in last) return { problems, lastTrouble: last.trouble }
+
+  const failure = findLastBackupProblem(last.record, last.state)
+  return { problems: failure ? [...problems, failure] : problems }
 }
 
 export function formatScheduleStatus(scheduleStatus: BackupScheduleStatus): readonly string[] {
   if (!scheduleStatus) return ['none scheduled on this host']
-  const { cron, problems } = scheduleStatus
-  if (problems.length === 0) return [`scheduled on this host: ${cron}`]
-  return [`scheduled on this host, but ${problems.join('; ')}`]
+  const { cron, problems, lastTrouble } = scheduleStatus
+  const summary = `scheduled on this host${problems.length === 0 ? `: ${cron}` : `, but ${problems.join('; ')}`}`
+  return lastTrouble === undefined ? [summary] : [summary, `Its last result is unknown: ${lastTrouble}`]
 }
 
 /** Formats a label with a wrapped, indented paragraph beside it. */

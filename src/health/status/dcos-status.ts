@@ -1,7 +1,6 @@
 // Collects what `dcosctl status` shows. If one part fails, the others still appear.
 
 import { hostname } from 'node:os'
-import { hasLostReplicatedLogQuorum, type MasterHealth } from '../../clients/mesos/master.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { findMasterWithUnhealthyEtcd } from '../../cluster/discovery/etcd-health.ts'
 import { fetchMarathonLeaderAddress, listServicesLedByMaster } from '../../cluster/discovery/leaders.ts'
@@ -19,6 +18,7 @@ import { fullDiagnosis, startChecksForDiagnosis } from '../causes/complete-diagn
 import { diagnoseCluster } from '../causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
 import { areMastersHealthy } from '../causes/symptoms.ts'
+import { getMesosMasterState } from '../quorum.ts'
 import { findVolumeProblems } from '../volumes.ts'
 import { longMaxAgeMs, mapQueryResult, type Query, QueryCache, shortMaxAgeMs } from './cached-query.ts'
 import {
@@ -27,7 +27,6 @@ import {
   type ClusterStatus,
   getQueryValueIfAnswered,
   type MasterStatusRow,
-  type MesosMasterState,
   type QueryResult,
 } from './cluster-status.ts'
 import { awaitFields, queryCommonFacts } from './facts.ts'
@@ -181,9 +180,3 @@ async function queryMaster(
 }
 
 const isKnown = (dcosVersion: string): boolean => dcosVersion !== unknownVersion
-
-function getMesosMasterState(masterHealth: MasterHealth, masterCount: number): MesosMasterState {
-  const { standing, recovered } = masterHealth
-  if (standing === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
-  return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
-}

@@ -45,6 +45,7 @@ export async function notifyOfClusterFileMistake(
     state: 'No backup was taken.',
     next,
     newest: undefined,
+    newestTrouble: 'the stores were not asked, because the cluster file has a mistake',
   }
   const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy, proxy }
   const deliveries = await sendNotifications(notify, notice, before?.lastSuccess ?? undefined, deliveryOptions)

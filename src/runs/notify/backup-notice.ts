@@ -60,6 +60,8 @@ export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {
   readonly warnings?: readonly string[]
   /** The newest good backup, this one included. Null if there is none, undefined if unknown. */
   readonly newest: GoodBackupSummary | null | undefined
+  /** Why `newest` is unknown. */
+  readonly newestTrouble?: string | undefined
 }
 
 export function getNotificationEvent(notice: BackupStartedNotice | BackupEndedNotice): NotificationEvent {

@@ -26,6 +26,7 @@ import {
   versionOn,
 } from '../helpers/lab-cluster.ts'
 import { countBootsFromNow, expectExit, maintain } from '../helpers/maintenance.ts'
+import { expectNothingMissingToReadAsHealthy } from '../helpers/missing-answers.ts'
 import { clusterFileOf, expectSuccess, type Operator, operatorOf, type Typed, untilWell } from '../helpers/operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
@@ -269,5 +270,10 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
 
     expect(await countBoots()).toEqual({ a1: 1 })
     expect(await expectExit(operator, 0, ['node', 'list'])).toMatch(/a1 \S+ \S+ active/)
+  })
+
+  test('no store and no master that is missing reads as healthy', async () => {
+    await untilWell(operator)
+    await expectNothingMissingToReadAsHealthy(lab, operator, ['m3', 'm2'], ['zookeeper', 'mesos'])
   })
 })

@@ -1,4 +1,4 @@
-// The short story that CI tells on a ZooKeeper without DC/OS: init, check, a backup under load, and a whole restore.
+// The short story that CI tells on a ZooKeeper without DC/OS: init, check, a backup under load, a whole restore, and outages.
 import { expect, onTestFinished, test } from 'vitest'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
@@ -6,6 +6,7 @@ import { startLoad, writeTo } from '../../lab/load/load.ts'
 import { create } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
 import { expectServed, openSite, restoreAll, succeeds, takeBackup } from '../helpers/ensemble-site.ts'
+import { expectNothingMissingToReadAsHealthy } from '../helpers/missing-answers.ts'
 
 test(
   'after a restore, every member serves what clients had written when the backup was taken',
@@ -30,5 +31,7 @@ test(
     expect(written.size).toBeGreaterThan(0)
     await expectServed(ensemble, written)
     await succeeds(operator, 'check')
+
+    await expectNothingMissingToReadAsHealthy(site.lab, operator, ['zk3', 'zk2'], ['zookeeper'])
   },
 )

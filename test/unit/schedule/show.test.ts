@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
 import { readProcessStart } from '../../../src/cluster/lock/process-alive.ts'
+import { formatScheduleStatus, getLocalScheduleStatus } from '../../../src/health/status/backup-status.ts'
 import {
   getLastBackupRecordPath,
   type LastBackupRecord,
@@ -12,6 +13,7 @@ import {
 } from '../../../src/runs/backup-command/record.ts'
 import { type UpkeepRecord, writeUpkeepRecord } from '../../../src/runs/backup-command/upkeep-record.ts'
 import * as cronDaemon from '../../../src/schedule/cron-daemon.ts'
+import * as installedSchedules from '../../../src/schedule/installed.ts'
 import { addChecksumAndMetadataHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
 import { findMissedScheduledBackup } from '../../../src/schedule/schedule-health.ts'
 import { buildScheduleReport, formatScheduleReport, scheduleProblemsError } from '../../../src/schedule/show.ts'
@@ -61,13 +63,19 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     signers: [ownSigner],
   })
   const state = { XDG_STATE_HOME: join(folder, '.local', 'state') }
-  const report = async (now: Date, store = directory) => {
-    const installed = [{ system: 'cron' as const, files: [{ path, seen: await inspectManagedFile(path) }] }]
-    return buildScheduleReport({ ...file, store: { directory: store } }, installed, now)
-  }
+  const listInstalled = async () => [
+    { system: 'cron' as const, files: [{ path, seen: await inspectManagedFile(path) }] },
+  ]
+  const report = async (now: Date, store = directory) =>
+    buildScheduleReport({ ...file, store: { directory: store } }, await listInstalled(), now)
   return {
     directory,
     report,
+    /** The row of `dcosctl status`, which both kinds of cluster share. */
+    async statusRow() {
+      vi.spyOn(installedSchedules, 'findInstalledSchedules').mockImplementation(listInstalled)
+      return formatScheduleStatus(await getLocalScheduleStatus(file))
+    },
     problems: async (now: Date, store?: string) => (await report(now, store)).problems,
     good: (finished: Date) => takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { finished }),
     /** The schedule has started on that day, and was skipped. */
@@ -280,4 +288,15 @@ test('a prune that has failed, and a verification that was killed, are problems 
     `the last verification failed: Process ${process.pid} was killed`,
   ])
   expect(formatScheduleReport(seen, at(21, 12))).toMatch(/^Last .*: succeeded\nPrune .*: failed\nVerify /m)
+})
+
+test('status shows that the last scheduled backup has failed', async () => {
+  const { last, statusRow } = await host({ written: new Date(Date.now() - 60_000) })
+  const justNow = new Date().toISOString()
+
+  await last({ ended: { at: justNow, exit: 0, code: 'DONE', what: 'taken' } })
+  expect(await statusRow()).toEqual(['scheduled on this host: 0 2 * * *'])
+
+  await last({ ended: { at: justNow, exit: 4, code: 'FAILED', what: 'the disk is full' } })
+  expect(await statusRow()).toEqual(['scheduled on this host, but the last backup failed (FAILED, exit 4)'])
 })

@@ -60,22 +60,31 @@ const answers: readonly Answer[] = [
     fields: {
       ...cluster,
       'masters[].name': 'a master',
-      'masters[].leads[]': 'the services that it leads',
+      'masters[].leads[]': 'the services that it is known to lead',
+      'masters[].zookeeper.trouble': 'why its ZooKeeper gave no role',
+      'masters[].mesos.trouble': 'the same for its Mesos',
+      'masters[].marathon.trouble': 'the same for its Marathon',
       'masters[].version.value': 'its version of DC/OS',
+      'masters[].version.trouble': 'why that is unknown',
       'members[].name': 'a member',
       'members[].server.value.mode': 'its role, as ZooKeeper names it',
-      'members[].server.value.version': 'its version of ZooKeeper',
+      'members[].server.value.version': 'its version of ZooKeeper, or null if it names none',
+      'members[].server.trouble': 'why it gave no role',
       'agents.value.active': 'the number of active agents',
       'agents.value.unreachable': 'the agents that Mesos has lost',
+      'agents.trouble': 'why the agents are unknown',
       'apps.value.all': 'the number of apps',
       'apps.value.unhealthy[]': 'the ids of unhealthy apps',
+      'apps.trouble': 'why the apps are unknown',
       'backup.value.newest': 'the newest good backup, or null',
       'backup.value.newest.backup': 'its name',
       'backup.value.newest.finished': 'when it ended',
       'backup.value.passedOver[].backup': 'newer backups that are not good',
       'backup.trouble': 'why the store could not be read',
       'lock.value': 'the run that holds the lock, in words, or null',
+      'lock.trouble': 'why that is unknown',
       'checks.value.failed[].id': 'the basic checks that fail or get no answer, also during a run',
+      'checks.trouble': 'why the checks could not run',
       ...causes,
     },
   },
@@ -106,6 +115,7 @@ const answers: readonly Answer[] = [
       'damaged[].backup': "backups whose manifest can't be read",
       'copies[].name': 'another store',
       'copies[].missing[]': 'the backups that it lacks',
+      'copies[].unknown': 'in place of `missing`: why that store could not be read',
     },
   },
   {
@@ -120,7 +130,13 @@ const answers: readonly Answer[] = [
       'findings[].object': 'a damaged object',
       'findings[].fault': 'what is wrong with it',
       backups: 'with `--all`: the result for each backup',
+      'unreadable[].backup': 'with `--all`: a backup that `backups` lacks, because it could not be read',
+      'unreadable[].why': 'the reason',
+      'archived[]': 'with `--all`: those that it lacks because they are archived',
+      left: 'with `--all`: how many it lacks because the time of `--within` was over',
       copies: 'the result for each other store',
+      'copies[].error.what': 'in place of that result: why there is none',
+      'error.what': 'why the command fails, if it does',
     },
   },
   {
@@ -155,7 +171,8 @@ const answers: readonly Answer[] = [
   {
     title: 'An error',
     source: ['src/cli/failure.ts', 'toErrorJson'],
-    intro: 'A command that has no other answer prints this.',
+    intro:
+      'A command that has no other answer prints this. It then has none of the fields above, so test the exit code first.',
     fields: {
       'error.code': 'the [name of the exit code](exit-codes.md)',
       'error.exit': 'the exit code',
@@ -183,6 +200,7 @@ const answers: readonly Answer[] = [
       newestGood: 'the newest good backup: null if there is none, and missing if that is unknown',
       'newestGood.backup': 'its name',
       'newestGood.finished': 'when it ended',
+      newestGoodTrouble: 'why `newestGood` is missing',
     },
   },
   {
@@ -209,6 +227,12 @@ const answers: readonly Answer[] = [
   },
 ]
 
+export function listFieldsOfAnswer(title: string): readonly string[] {
+  const answer = answers.find(candidate => candidate.title === title)
+  if (!answer) throw new Error(`The manual promises no answer "${title}"`)
+  return Object.keys(answer.fields)
+}
+
 export const listPromisedFields = (): readonly string[] =>
   answers.flatMap(({ title, fields }) => Object.keys(fields).map(path => `${title}: ${path}`))
 
@@ -232,6 +256,6 @@ export const formatJsonPage = (): string =>
   formatPage(
     'JSON',
     'Your scripts can rely on these fields of `--json` and of the webhook. Other fields may change in any release, and so may the wording of texts. A release may add fields, and values to a list of values.',
-    '`[]` stands for each item of a list. A field is left out where it does not apply. Times are ISO 8601 in UTC.',
+    '`[]` stands for each item of a list. A field is left out where it does not apply. Where it is unknown, another field has the reason. Times are ISO 8601 in UTC.',
     ...withJsonTypes(describeField => answers.flatMap(answer => formatAnswer(answer, describeField))),
   )

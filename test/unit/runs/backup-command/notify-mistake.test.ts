@@ -79,6 +79,7 @@ test.each<[string, (text: string) => string, string?]>([
     exit: 2,
     cluster: { name },
     text: expect.stringContaining(`${config} has `),
+    newestGoodTrouble: expect.stringContaining('the stores were not asked'),
   })
   expect(readFileSync(textfile, 'utf8')).toMatch(/^dcosctl_backup_last_failed\{.* 1$/m)
 })
