@@ -36,7 +36,7 @@ interface SummaryOptions {
   /** That also holds for tests of the programs that only .ci/run installs. */
   readonly withOptional?: boolean
   /** Whose tests were asked for. Those of the other suite don't count as skipped. */
-  readonly suite?: 'ci' | 'extended' | 'both'
+  readonly suite?: 'ci' | 'extended'
   /** The parts of `bin/test` that were not asked for. */
   readonly partsLeftOut?: readonly string[]
   /** Reports of runs in which vitest did not exit with 0. After an unhandled error, a report can still say `success`. */

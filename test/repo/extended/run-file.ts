@@ -16,31 +16,25 @@ export interface FileRun {
   readonly log: string
 }
 
-interface RunOptions {
-  readonly seed: number
-  /** `both` adds the tests that CI runs. */
-  readonly suite: 'extended' | 'both'
-}
-
 /** Each start of a runner has its own, so no log of a failure is overwritten. */
 const outputFolder = join(repository, '.extended', new Date().toISOString().replaceAll(/:|\.\d+/g, ''))
 
 let built: string | undefined
 process.once('exit', () => built && rmSync(built, { recursive: true, force: true }))
 
-export function readStatus(isExitZero: boolean, report: string, suite: RunOptions['suite']): FileRun['status'] {
+export function readStatus(isExitZero: boolean, report: string): FileRun['status'] {
   if (!isExitZero || !existsSync(report)) return 'failed'
-  return summaryOf([report], { runsEverything: true, withOptional: true, suite }).good ? 'passed' : 'skipped'
+  return summaryOf([report], { runsEverything: true, withOptional: true, suite: 'extended' }).good ? 'passed' : 'skipped'
 }
 
-export async function runFile(path: string, { seed, suite }: RunOptions): Promise<FileRun> {
+export async function runFile(path: string, seed: number): Promise<FileRun> {
   built ??= buildIntoNewFolder()
   const [report, log] = [join(outputFolder, `${path}.json`), join(outputFolder, `${path}.log`)]
   const args = [
     join(repository, 'node_modules/vitest/vitest.mjs'),
     'run',
     join(repository, path),
-    `--tags-filter=${suite === 'extended' ? 'extended && ' : ''}!endurance`,
+    '--tags-filter=extended && !endurance',
     '--fsModuleCache',
     '--no-color',
     '--reporter=verbose',
@@ -55,10 +49,10 @@ export async function runFile(path: string, { seed, suite }: RunOptions): Promis
   closeSync(output)
   const [exitCode] = await once(child, 'close')
   const seconds = Math.round((Date.now() - startMs) / 1000)
-  return { path, status: readStatus(exitCode === 0, report, suite), seconds, report, log }
+  return { path, status: readStatus(exitCode === 0, report), seconds, report, log }
 }
 
-export const formatMinutes = (seconds: number): string => `${(seconds / 60).toFixed(1).padStart(5)} min`
+const formatMinutes = (seconds: number): string => `${(seconds / 60).toFixed(1).padStart(5)} min`
 
 export const formatRun = ({ path, status, seconds, log }: FileRun): string =>
   `${status.padEnd(7)} ${formatMinutes(seconds)} ${path}${status === 'passed' ? '' : `\n  see ${log}`}`

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { scratch } from '../../utils/scratch.ts'
 import { readStatus, summarizeRuns } from './run-file.ts'
-import { runFiles, runShortestFiles, sortLongestFirst } from './suite.ts'
+import { runFiles, sortLongestFirst } from './suite.ts'
 
 const filesOf = (paths: string, alone = '') => paths.split(' ').map(path => ({ path, runsAlone: alone.includes(path) }))
 const pathsOf = (files: readonly { path: string }[]) => files.map(({ path }) => path).join(' ')
@@ -43,23 +43,10 @@ test('no file runs beside one that must be alone', async () => {
   expect(await run(2, 'b c')).toEqual({ started: 'b c a', maxRunning: 1 })
 })
 
-const durations = { a: { seconds: 120 }, b: { seconds: 600 }, c: { seconds: 60 }, d: { seconds: 1 } }
+const durations = { a: 120, b: 600 }
 
 test('new files start first, and then the longest', () => {
   expect(pathsOf(sortLongestFirst(filesOf('a b new'), durations))).toBe('new b a')
-})
-
-test('within a budget, the shortest files run while they fit, and the others are named', async () => {
-  const started: { path: string }[] = []
-
-  const leftOut = await runShortestFiles(filesOf('a b c d new', 'd'), {
-    durations,
-    jobs: 1,
-    getSecondsLeft: () => 400 - 120 * started.length,
-    run: async file => void started.push(file),
-  })
-
-  expect([pathsOf(started), pathsOf(leftOut)]).toEqual(['c a', 'd new b'])
 })
 
 function writeReport(...tests: readonly (readonly [status: string, ...tags: string[]])[]): string {
@@ -74,9 +61,9 @@ test('a file with a skipped test has not passed, unless that test was not asked 
   const passed = ['passed', 'extended'] as const
   const ofCi = writeReport(passed, ['skipped'])
 
-  expect(readStatus(true, writeReport(passed, ['skipped', 'extended']), 'extended')).toBe('skipped')
-  expect(readStatus(true, writeReport(passed, ['skipped', 'extended', 'endurance']), 'extended')).toBe('passed')
-  expect([readStatus(true, ofCi, 'extended'), readStatus(true, ofCi, 'both')]).toEqual(['passed', 'skipped'])
+  expect(readStatus(true, writeReport(passed, ['skipped', 'extended']))).toBe('skipped')
+  expect(readStatus(true, writeReport(passed, ['skipped', 'extended', 'endurance']))).toBe('passed')
+  expect(readStatus(true, ofCi)).toBe('passed')
 })
 
 test.each([
@@ -84,7 +71,7 @@ test.each([
   ['vitest met an unhandled error', () => writeReport(['passed', 'extended'])],
 ])('a file fails although none of its tests did: %s', (_, makeReport) => {
   const report = makeReport()
-  const status = readStatus(false, report, 'extended')
+  const status = readStatus(false, report)
 
   expect(status).toBe('failed')
   expect(summarizeRuns([{ path: 'a', status, seconds: 1, report, log: '' }], false).good).toBe(false)

@@ -1,23 +1,7 @@
-// The list of mutations still fits the source, and only a failed test counts as a kill.
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+// Only a failed test counts as the kill of a mutation.
 import { expect, test } from 'vitest'
-import { applyMutation } from './mutation.ts'
 import { mutations } from './mutations.ts'
 import { parseTestResult } from './report.ts'
-
-const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8')
-
-test.each(mutations)('$name finds its guard, and names tests that CI runs', mutation => {
-  const source = read(mutation.file)
-
-  expect(applyMutation(source, mutation)).not.toBe(source)
-  expect(mutation.tests).not.toEqual([])
-  for (const text of mutation.tests.map(read)) {
-    expect(text.match(/(?<=@module-\w+ )(?!slow\b|heavy\b)\w+/g), 'tags that keep it out of CI').toBeNull()
-    expect(text.includes(mutation.testTitle ?? ''), 'a test with that title').toBe(true)
-  }
-})
 
 test('no two mutations have the same name', () => {
   expect(new Set(mutations.map(({ name }) => name)).size).toBe(mutations.length)

@@ -1,7 +1,9 @@
-// `npm run test:mutation [NAME…]`: removes one guard at a time, and expects a test to fail.
+// `npm run test:mutation [-- --quotes] [NAME…]`: removes one guard at a time, and expects a test to fail.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { errorMessage } from '../../../src/base/errors.ts'
+import { findMisfit } from './check-quotes.ts'
 import { applyMutation, type Mutation } from './mutation.ts'
 import { mutations } from './mutations.ts'
 import type { TestResult } from './report.ts'
@@ -43,7 +45,7 @@ async function tryMutation(workspace: string, mutation: Mutation): Promise<Outco
 
 const matches = ({ name }: Mutation, wanted: string): boolean => name === wanted || name.startsWith(`${wanted}/`)
 
-const names = process.argv.slice(2)
+const { values, positionals: names } = parseArgs({ allowPositionals: true, options: { quotes: { type: 'boolean' } } })
 const unknown = names.filter(name => !mutations.some(mutation => matches(mutation, name)))
 if (unknown.length > 0) {
   console.error(`There is no mutation or group called ${unknown.join(' or ')}. Choose from:`)
@@ -53,7 +55,17 @@ if (unknown.length > 0) {
 
 const secondsSince = (startedAt: number): string => `${Math.round((performance.now() - startedAt) / 1000)} s`
 const chosen = mutations.filter(mutation => names.length === 0 || names.some(name => matches(mutation, name)))
-const workspace = createWorkspace(join(import.meta.dirname, '../../..'))
+const checkout = join(import.meta.dirname, '../../..')
+
+// A quote that is out of date shows within a second, and not only when its turn comes.
+const misfits = chosen.map(mutation => ({ ...mutation, why: findMisfit(checkout, mutation) })).filter(({ why }) => why)
+for (const { name, why } of misfits) console.log(`ERROR    ${name}\n         ${why}`)
+if (misfits.length > 0 || values.quotes) {
+  console.log(`${chosen.length - misfits.length} of ${chosen.length} mutations fit the source. None was run.`)
+  process.exit(misfits.length > 0 ? 1 : 0)
+}
+
+const workspace = createWorkspace(checkout)
 const counts = { killed: 0, SURVIVED: 0, ERROR: 0 }
 for (const mutation of chosen) {
   const startedAt = performance.now()
