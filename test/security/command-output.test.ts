@@ -50,7 +50,7 @@ async function createCluster() {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
   const file = { hooks: { beforeNode: hook, afterNode: hook, check: hook }, notify: { webhook: { url } } }
   const { ctx } = fakeContext({ file: { ...file, zookeeper: { sessionTimeout: '0.2s' } } })
-  const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a1'], reason: 'test' }, 'ann')
+  const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a1'], reason: 'test' })
   return { ctx, plan, received }
 }
 

@@ -62,7 +62,7 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
     case 'upgrade':
       return start(await strategy.planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }))
     case 'node restart':
-      return start(await strategy.planRestart(ctx, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
+      return start(await strategy.planRestart(ctx, { ...flags, reason, names: positionals.slice(2) }))
     case 'node maintain': {
       const reboot = (['always', 'if-needed'] as const).find(mode => mode === flags.reboot) ?? 'never'
       const request = {
@@ -79,7 +79,7 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
     case 'node drain':
       return start(await planNodeDrain(ctx, { ...flags, names: positionals.slice(2) }))
     case 'agent forget':
-      return start(await planForgetAgent(ctx, target, flags))
+      return start(await planForgetAgent(ctx, target, {}))
     case 'run resume': {
       const run = await latest()
       const overrides = flags.override ? [createOverrideGateEvent(run.state, flags.override, 'ann', reason)] : []

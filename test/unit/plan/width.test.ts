@@ -1,5 +1,6 @@
 // `atMost: auto`, and what a plan says about the width of its rollout.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { createInitialRunState } from '../../../src/engine/state.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { describePlanEstimate, listRollouts } from '../../../src/plan/estimate.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
@@ -38,7 +39,12 @@ test('auto widens the agents of a plan, and never its masters', async () => {
     [1, undefined],
     [3, 4],
   ])
-  expect(describeSettingsDrift(saved, fake.ctx.file)).toEqual([])
+  const by = { user: 'ana', host: 'desk', pid: 1, token: 1 }
+  const state = createInitialRunState({ event: 'run-started', run: 'a-run', plan: saved, by })
+  const { file } = fake.ctx
+  const narrowed = { ...file, upgrade: { ...file.upgrade, agents: { ...file.upgrade.agents, atMost: 2 } } }
+  expect(describeSettingsDrift(state, file)).toEqual([])
+  expect(describeSettingsDrift(state, narrowed)).not.toEqual([])
 })
 
 test.each([

@@ -134,7 +134,7 @@ describe('a planned stop', () => {
 
   test('that the plan has no place for is refused', async () => {
     const { ctx } = cluster()
-    const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a1'], reason: 'test' }, 'ann')
+    const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a1'], reason: 'test' })
     expect(() => addPlannedStops(plan, ['masters'])).toThrow("can't pause after the masters")
   })
 

@@ -41,7 +41,6 @@ export function cluster(upgrade = {}, agents = 4) {
     getRolloutStrategy(fake.ctx).planRestart(
       { ...fake.ctx, cache: new Map() },
       { names: [], masters: true, agents: true, reason: 'test' },
-      'ann',
     )
   async function begin() {
     const run = fakeRun(fake, await plan())

@@ -14,7 +14,7 @@ import { scratch } from '../../utils/scratch.ts'
 
 async function restartWith(check: string) {
   const fake = fakeContext({ file: { hooks: { check } } })
-  const plan = await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, { names: ['a1', 'a2'], reason: 'test' }, 'ann')
+  const plan = await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, { names: ['a1', 'a2'], reason: 'test' })
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
   const { state, applyEvent } = createRunStateTracker(
     createInitialRunState({ event: 'run-started', run: 'r', plan, by }),

@@ -45,7 +45,7 @@ function cluster(holds: FakeTask['holds'], { name = 'store', kind = '', checkpoi
       return Object.assign(task ?? expect.unreachable(), { state, statuses: [{ state, timestamp: 2000 }] })
     },
     plan: (more = {}) => strategy.planMaintenance(fake.ctx, { ...flags, reboot: 'always', ...more }),
-    planRestart: () => strategy.planRestart(fake.ctx, flags, 'ann'),
+    planRestart: () => strategy.planRestart(fake.ctx, flags),
   }
 }
 

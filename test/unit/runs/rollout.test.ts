@@ -138,7 +138,7 @@ describe('fault domains', () => {
   test('are known for an agent that a new leader waits for', async () => {
     const { ctx, agent } = cluster({ upgrade })
     Object.assign(agent('a2'), { awaited: true, active: false })
-    const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a2'], reason: 'test' }, 'ann')
+    const plan = await getRolloutStrategy(ctx).planRestart(ctx, { names: ['a2'], reason: 'test' })
     expect(listRollouts(plan)[0]?.zones).toContainEqual({ name: 'west/z', nodes: ['a2'] })
   })
 

@@ -24,7 +24,7 @@ async function begin(upgrade = {}, setUp: () => unknown = () => runMetronome('0.
   setUp()
   const fake = fakeContext({ file: { upgrade } })
   const flags = { names: [], masters: true, agents: true, reason: 'test' }
-  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, flags, 'ann'))
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, flags))
   expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
   const report = () => buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: run.state })
   return { ...run, report }

@@ -19,7 +19,7 @@ async function addMember() {
   const { ctx, member, logIn } = fakeEnsemble()
   member(3).files['/etc/zoo.cfg'] += '\nserver.4=zk4:2888:3888'
   await logIn()
-  return { ctx, plan: await planMemberRestart(ctx, ['zk2'], { reason: 'a test' }, 'me') }
+  return { ctx, plan: await planMemberRestart(ctx, ['zk2'], { reason: 'a test' }) }
 }
 
 test('a backup is planned, with a warning', async () => {

@@ -188,7 +188,7 @@ test('no session is opened if its write would end the quorum', async () => {
 })
 
 test('a restart asks that before it asks whether the member can stop', async () => {
-  const plan = await planMemberRestart(fakeEnsemble().ctx, ['zk2'], { reason: 'a test' }, 'me')
+  const plan = await planMemberRestart(fakeEnsemble().ctx, ['zk2'], { reason: 'a test' })
   const lanes = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
 
   expect(lanes[0]?.parts.map(({ id }) => id).join(' ')).toContain(

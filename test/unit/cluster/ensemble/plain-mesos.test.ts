@@ -40,7 +40,7 @@ test.each([true, false])('the plans of a backup and of a maintenance name it: %s
   const { ctx } = await ensembleWith(hasMesos, 3)
   const flags = { names: [], masters: true, reboot: 'always', reason: 'a test' } as const
 
-  const plans = [await planBackup(ctx, { quiet: true }), await planMemberMaintenance(ctx, flags, 'ana')]
+  const plans = [await planBackup(ctx, { quiet: true }), await planMemberMaintenance(ctx, flags)]
 
   expect(plans.map(({ notes }) => notes.some(({ text }) => note.test(text)))).toEqual([hasMesos, hasMesos])
 })

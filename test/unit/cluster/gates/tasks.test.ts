@@ -175,7 +175,7 @@ describe('the plan', () => {
     const restarts = { stopped: [{ name: 'a1', id: agentId, standing: 'active' }], reinstalls: true } as const
     const { ctx } = clusterWith([task('job'), task('later')], false)
     const again = async (savedPlan: Awaited<ReturnType<typeof plan>>) =>
-      (await planTaskLoss(ctx, restarts, { savedPlan }, 'bob')).tasks.accepted
+      (await planTaskLoss(ctx, restarts, { savedPlan })).tasks.accepted
 
     expect((await again(await plan(withJob(), { accept: ['task-loss'] }))).get('a1')).toEqual([
       { framework: 'F1', ids: ['job'] },

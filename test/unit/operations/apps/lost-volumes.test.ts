@@ -236,7 +236,6 @@ describe('a deleted app', () => {
 })
 
 describe('a forgotten agent', () => {
-  const accepted = { accept: ['agent-may-return'], reason: 'scrapped' }
   const forgetting =
     'Forgetting an agent gives up its persistent volumes, whose files stay on its disk. Their apps start again with EMPTY ones:'
   const instance = (agentId: string, owner: string, volume: string) => ({
@@ -249,7 +248,7 @@ describe('a forgotten agent', () => {
   function forgetUnreachable() {
     const { fake, ctx } = cluster()
     fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00.000Z' })
-    return planForgetAgent(ctx, 'S9', accepted)
+    return planForgetAgent(ctx, 'S9', {})
   }
 
   test('that Mesos still lists has the volumes of all frameworks named', async () => {
@@ -259,7 +258,7 @@ describe('a forgotten agent', () => {
     // Only then does the fake's registry list the agents of the test.
     fake.gone.push('another')
 
-    const plan = await planForgetAgent(ctx, fake.agent('a1').id, accepted)
+    const plan = await planForgetAgent(ctx, fake.agent('a1').id, {})
 
     expect(reportTexts(plan)).toEqual([forgetting, '- /shop/db on a1: shop_db#data#1', '- the role shop on a1: theirs'])
     expect(lostIds(await accepting(plan, 'agent-may-return'))).toEqual(['shop_db#data#1', 'theirs'])

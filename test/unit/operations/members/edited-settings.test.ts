@@ -79,8 +79,8 @@ async function ensemble(firstLines = '', { skewSeconds = 0, isRecorded = true } 
     return { ...ctx, cache: new Map(), setupAtLogin, hosts: { ...ctx.hosts, host } }
   }
   const configure = async (assignment: string, nodes = names) =>
-    planConfigure(await open(), { names: nodes, set: [assignment], reason: 'test' }, 'ann')
-  const plan = async (nodes = names) => planMemberRestart(await open(), nodes, { reason: 'test' }, 'ann')
+    planConfigure(await open(), { names: nodes, set: [assignment], reason: 'test' })
+  const plan = async (nodes = names) => planMemberRestart(await open(), nodes, { reason: 'test' })
   const stop = (id: number, lines = '') => {
     Object.assign(fake.member(id), { process: undefined, answer: undefined })
     fake.member(id).files['/etc/zoo.cfg'] += `\n${lines.replaceAll(' ', '\n')}`
@@ -271,11 +271,11 @@ test("an observer's list makes no quorum, so it may lack the voters' weights", a
   const { ctx, member, logIn } = fakeEnsemble(4, 3)
   for (const id of [1, 2, 3]) member(id).files['/etc/zoo.cfg'] += '\ngroup.1=1:2:3\nweight.1=3'
   await logIn()
-  expect((await planMemberRestart(ctx, ['zk2', 'zk4'], { reason: 'test' }, 'ann')).runbook).toBe('restart-members')
+  expect((await planMemberRestart(ctx, ['zk2', 'zk4'], { reason: 'test' })).runbook).toBe('restart-members')
 })
 
 test('15 voters with the same list can be restarted', async () => {
   const { ctx, logIn } = fakeEnsemble(15)
   await logIn()
-  expect((await planMemberRestart(ctx, ['zk2'], { reason: 'test' }, 'ann')).runbook).toBe('restart-members')
+  expect((await planMemberRestart(ctx, ['zk2'], { reason: 'test' })).runbook).toBe('restart-members')
 })

@@ -21,7 +21,7 @@ async function restart({ failures = 0, done = 5 } = {}) {
   const fake = fakeContext({ agents: 6, file: { upgrade: { agents: { failures } } } })
   fake.ctx.addAgents(fake.agents)
   const names = ['a1', 'a2', 'a3', 'a4', 'a5']
-  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, { names, reason: 'test' }, 'ann'))
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, { names, reason: 'test' }))
   for (const node of names.slice(0, done)) {
     run.begin(node)
     run.finish(node)

@@ -16,7 +16,7 @@ async function afterCanary() {
   const fake = fakeContext()
   fake.ctx.addAgents(fake.agents)
   const flags = { names: ['a1', 'a2'], reason: 'test' }
-  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, flags, 'ann'))
+  const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, flags))
   run.begin('a1')
   run.finish('a1')
 

@@ -25,7 +25,7 @@ async function removeThird(lines: readonly string[]) {
       return { buffer: () => Buffer.from(config) }
     },
   }
-  vi.mocked(withBatchClient).mockImplementation((_ctx, use) => use(client as never, undefined as never))
+  vi.mocked(withBatchClient).mockImplementation((_ctx, use) => use(client as never))
   const [from, to] = [[1, 2, 3].map(id => server(id)), [1, 2].map(id => server(id))]
   const action = { do: 'reconfig', nodes: from.map(({ name }) => name), from, to } as const
 

@@ -100,7 +100,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     await expect(accepting(plan({}))).rejects.toThrow('/data/paused')
     expect(idsOf(await plan({ how: 'merge' }))).toContain('subtree/volumes subtree/schedulers-stopped subtree/restore')
     expect(idsOf(await plan({ 'keep-volumes': true }))).toContain(
-      `subtree/deactivate-${holderOf({ ctx, ...fake }).name} subtree/volumes`,
+      `subtree/deactivate-${holderOf(fake).name} subtree/volumes`,
     )
     expect(idsOf(await plan({ into: '/copy' }))).not.toContain('volumes')
   })
