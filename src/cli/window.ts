@@ -15,21 +15,14 @@ export const ambiguousMinutes = { newRun: 15, continuedRun: 120 } as const
 const untilPattern =
   /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(?:Z|UTC|([+-]\d\d:?\d\d)|([A-Za-z]+\/[\w/+-]+))?$/
 
-/** Returns NaN for a zone that is unknown. */
-function getOffsetMs(timeZone: string, atMs: number): number {
+/** Returns the earlier meaning of a time that a change of the clocks repeats or skips, and NaN for an unknown zone. */
+function fromZone(wallMs: number, timeZone: string): number {
+  const wallTime = Temporal.Instant.fromEpochMilliseconds(wallMs).toZonedDateTimeISO('UTC').toPlainDateTime()
   try {
-    const text = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).format(atMs)
-    return -parseIsoTime(`1970-01-01T00:00${/GMT([+-]\d\d:\d\d)/.exec(text)?.[1] ?? 'Z'}`)
+    return wallTime.toZonedDateTime(timeZone, { disambiguation: 'earlier' }).epochMilliseconds
   } catch {
     return Number.NaN
   }
-}
-
-/** Of a time that a change of the clocks repeats or skips, it returns the earlier meaning. */
-function fromZone(wallMs: number, timeZone: string): number {
-  const candidates = [-dayMs, dayMs].map(shiftMs => wallMs - getOffsetMs(timeZone, wallMs + shiftMs))
-  const exact = candidates.filter(ms => ms + getOffsetMs(timeZone, ms) === wallMs)
-  return Math.min(...(exact.length > 0 ? exact : candidates))
 }
 
 /**

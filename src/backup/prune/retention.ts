@@ -222,13 +222,8 @@ function hourIn(timeZone: string): (takenAt: Date) => string {
   }
 }
 
-const dayMs = 24 * 60 * 60 * 1000
-
 /** Returns the ISO 8601 week of a day. Weeks begin on Monday, and belong to the year that has their Thursday. */
 function weekOf(isoDate: string): string {
-  const utcMidnight = new Date(`${isoDate}T00:00:00Z`)
-  const thursdayOfWeek = new Date(utcMidnight.getTime() + (3 - ((utcMidnight.getUTCDay() + 6) % 7)) * dayMs)
-  const isoWeekYear = thursdayOfWeek.getUTCFullYear()
-  const isoWeekNumber = 1 + Math.floor((thursdayOfWeek.getTime() - Date.UTC(isoWeekYear, 0, 1)) / dayMs / 7)
-  return `${isoWeekYear}-W${String(isoWeekNumber).padStart(2, '0')}`
+  const { yearOfWeek, weekOfYear } = Temporal.PlainDate.from(isoDate)
+  return `${yearOfWeek}-W${String(weekOfYear).padStart(2, '0')}`
 }
