@@ -31,65 +31,16 @@ const importsOf = (folder: string) =>
     .filter(({ path }) => path.startsWith(folder))
     .flatMap(({ path, imports }) => imports.map(each => ({ path, each })))
 
-/** From the ground up, as in the map of src/README.md. A file belongs to the longest one that it begins with. */
-const modules = [
-  'src/base/',
-  'src/formats/',
-  'src/plan/',
-  'src/plan/facts/',
-  'runbooks/',
-  'src/engine/',
-  'src/clients/http/',
-  'src/clients/ssh/',
-  'src/clients/zookeeper/',
-  'src/clients/mesos/',
-  'src/clients/marathon/',
-  'src/clients/metronome/',
-  'src/store/',
-  'src/cli/progress/',
-  'src/cli/',
-  'src/cluster/dcos/',
-  'src/cluster/host/',
-  'src/cluster/config/',
-  'src/cluster/ensemble/',
-  'src/cluster/context/',
-  'src/cluster/next-start/',
-  'src/cluster/discovery/',
-  'src/cluster/lock/',
-  'src/cluster/gates/',
-  'src/cluster/',
-  'src/backup/objects/',
-  'src/backup/read/',
-  'src/backup/create/',
-  'src/backup/verify/',
-  'src/backup/prune/',
-  'src/backup/copy/',
-  'src/backup/inspect/',
-  'src/backup/diff/',
-  'src/backup/sign/',
-  'src/backup/extract/',
-  'src/operations/apps/',
-  'src/operations/restore/',
-  'src/operations/capacity/',
-  'src/operations/upgrade/',
-  'src/operations/init/',
-  'src/operations/nodes/',
-  'src/operations/members/',
-  'src/operations/frameworks/',
-  'src/operations/disk/',
-  'src/operations/maintain/',
-  'src/operations/recover/',
-  'src/runs/notify/',
-  'src/runs/rollout/',
-  'src/runs/',
-  'src/runs/backup-command/',
-  'src/schedule/',
-  'src/health/',
-  'src/health/support/',
-  'src/entry/',
-  'commands/',
-]
+/** Returns the folders in the first column of the map in src/README.md, from the ground up. */
+function readModulesFromMap(): readonly string[] {
+  const map = readFileSync(join(root, 'src/README.md'), 'utf8').split('\n## ')[1] ?? ''
+  const firstCells = [...map.matchAll(/^\|(.*?)\|/gm)].map(([, cell]) => cell).join(' ')
+  return [...firstCells.matchAll(/`([^`]+\/)`/g)].map(([, name = '']) => join('src', name)).toReversed()
+}
 
+const modules = readModulesFromMap()
+
+/** A file belongs to the longest module that its path begins with. */
 const moduleOf = (path: string) =>
   modules
     .filter(folder => path.startsWith(folder))
@@ -101,11 +52,8 @@ test('every file belongs to a module', () => {
   expect(files.filter(({ path }) => levelOf(path) === -1)).toEqual([])
 })
 
-test('the map in src/README.md has these modules, in this order', () => {
-  const map = readFileSync(join(root, 'src/README.md'), 'utf8').split('\n## ')[1] ?? ''
-  const first = map.split('\n').flatMap(row => /^\|(.*?)\|/.exec(row)?.[1] ?? [])
-  const named = first.flatMap(cell => [...cell.matchAll(/`([^`]+\/)`/g)].flatMap(([, name]) => name ?? []))
-  expect(named.toReversed()).toEqual(modules.map(folder => `${relative('src', folder)}/`))
+test('every module of the map has a file', () => {
+  expect(modules.filter(folder => !files.some(({ path }) => moduleOf(path) === folder))).toEqual([])
 })
 
 test('a module uses only the modules below it', () => {
