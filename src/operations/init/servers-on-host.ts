@@ -6,6 +6,7 @@ import type { ScriptHost } from '../../clients/ssh/host.ts'
 import { thisMachine } from '../../cluster/context/container-port.ts'
 import { toContainerReference } from '../../cluster/ensemble/container/facts.ts'
 import {
+  ContainerSetupError,
   HiddenContainerError,
   readSetupOfContainedProcess,
   withUnpublishedPorts,
@@ -85,7 +86,7 @@ export function noServerError(
           ...(setupError instanceof HiddenContainerError
             ? ['use an account that is in the group docker, or has sudo']
             : []),
-          ...(setupError.message.includes('container') ? [connectInstead] : []),
+          ...(setupError instanceof ContainerSetupError ? [connectInstead] : []),
         )
       : setupError
   if (resultPerProcess.length === 0)

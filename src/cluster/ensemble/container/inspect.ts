@@ -16,6 +16,9 @@ import {
 import type { ZookeeperProcess } from '../processes.ts'
 import { type Container, findMount, parseContainer, toHostPath } from './facts.ts'
 
+/** The server runs in a container that dcosctl can't work with over SSH. */
+export class ContainerSetupError extends UnreadableZookeeperSettingsError {}
+
 const inspectScript = readScript(import.meta, 'scripts/inspect.sh')
 const readFileScript = readScript(import.meta, 'scripts/read-file.sh')
 
@@ -63,7 +66,7 @@ async function readOwnSetup(
       timeoutMs,
     })
     if (exit === 0) return stdout
-    throw new UnreadableZookeeperSettingsError(`${path} can't be read in the container ${name}`)
+    throw new ContainerSetupError(`${path} can't be read in the container ${name}`)
   }
   const resolvePath = (_: string, path: string) => resolve('/', process?.cwd ?? workingFolder, path)
   return readInstallation(host, inspectionUser, { user: '', config, process, resolvePath, readFile, expected })
@@ -74,12 +77,10 @@ export function toHostView(container: Container, ownSetup: ZookeeperSetup): Zook
   const { name, mounts, hasHostNetwork, publishedPorts, addressByName } = container
   const toHostFolder = (folder: string) => {
     if (mounts.some(({ target }) => target === `${folder}/version-2`))
-      throw new UnreadableZookeeperSettingsError(
-        `the container ${name} has a mount at ${folder}/version-2; mount ${folder} instead`,
-      )
+      throw new ContainerSetupError(`the container ${name} has a mount at ${folder}/version-2; mount ${folder} instead`)
     const hostFolder = toHostPath(container, folder)
     if (hostFolder !== undefined) return hostFolder
-    throw new UnreadableZookeeperSettingsError(`${folder} of the container ${name} is on no volume`)
+    throw new ContainerSetupError(`${folder} of the container ${name} is on no volume`)
   }
   const toHostPort = (port: number | undefined, address: string | undefined) =>
     hasHostNetwork ? { port, address } : publishedPorts.get(port ?? 0)
@@ -125,7 +126,7 @@ export function listLooseFolders(
 }
 
 /** The user may lack the right to ask the runtime. */
-export class HiddenContainerError extends UnreadableZookeeperSettingsError {}
+export class HiddenContainerError extends ContainerSetupError {}
 
 /** They replace a container by one with another name. */
 const orchestrators = { 'com.docker.swarm.task.id': 'Swarm', 'io.kubernetes.pod.name': 'Kubernetes' }
@@ -141,7 +142,7 @@ export async function readSetupOfContainedProcess(
     const container = await fetchContainer(host, inspectionUser, { runtime, name: process.containerId ?? '' })
     if ('reason' in container) continue
     const [, orchestrator] = Object.entries(orchestrators).find(([label]) => label in container.labels) ?? []
-    if (orchestrator) throw new UnreadableZookeeperSettingsError(`${orchestrator} manages its container`)
+    if (orchestrator) throw new ContainerSetupError(`${orchestrator} manages its container`)
     const ownSetup = await readOwnSetup(host, inspectionUser, container, process.config, process)
     try {
       return toHostView(container, ownSetup)
@@ -150,7 +151,7 @@ export async function readSetupOfContainedProcess(
     }
   }
   throw inspectionUser === 'root'
-    ? new UnreadableZookeeperSettingsError("it is in a container that neither root's Docker nor Podman shows")
+    ? new ContainerSetupError("it is in a container that neither root's Docker nor Podman shows")
     : new HiddenContainerError('it is in a container that neither Docker nor Podman shows to this user')
 }
 
@@ -202,8 +203,7 @@ async function assumeSetup(
   const options = { purpose: 'reading its id', runAs, args: [`${dataDir}/myid`], timeoutMs }
   const myid =
     id === undefined ? undefined : Number.parseInt((await host.run('exec head -c 20 <"$1"', options)).stdout, 10)
-  if (Number.isNaN(myid))
-    throw new UnreadableZookeeperSettingsError(`${dataDir}/myid can't be read, nor its container (${reason})`)
+  if (Number.isNaN(myid)) throw new ContainerSetupError(`${dataDir}/myid can't be read, nor its container (${reason})`)
   return {
     ...{ config, dataDir, dataLogDir, clientPort, myid, settings: new Map(), servers: [] },
     ...{ dynamicConfig: undefined, clientHost: undefined, properties: undefined, privatePath: undefined },
