@@ -98,13 +98,13 @@ function stopAndCopyParts(
     id: `${stepIdPrefix}/down`,
     title: `${serviceLabel} on ${nodeName} is stopped`,
     open: step(`${stepIdPrefix}/copy`, `Stop ${serviceLabel} on ${nodeName}, copy its files, start it again`, {
-      do: 'copy-stopped',
+      type: 'copy-stopped',
       node: nodeName,
       service,
     }),
     parts: [],
     close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceLabel} runs on ${nodeName}`, {
-      do: 'start-again',
+      type: 'start-again',
       node: nodeName,
       service,
     }),

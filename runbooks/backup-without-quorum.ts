@@ -93,7 +93,7 @@ export function buildNoQuorumBackupPlan(
         gate(
           'zookeeper-at-rest',
           `${zookeeperProblemText}, and its files can be read on a ${nodeNoun}`,
-          { ask: 'zookeeper-at-rest', masters: masterNames },
+          { type: 'zookeeper-at-rest', masters: masterNames },
           timing,
         ),
       ]),

@@ -255,7 +255,7 @@ export function buildBackupSteps(
   return [
     storeWritableGate(storeLocation, gateTiming),
     step('take', `Back up to ${storeLocation}`, {
-      do: 'take-backup',
+      type: 'take-backup',
       way: method,
       store: storeLocation,
       encryption,
@@ -267,7 +267,7 @@ export function buildBackupSteps(
     gate(
       'fresh',
       'The backup was read back and verified',
-      { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
+      { type: 'backup-fresh', atMost: maxBackupAgeSeconds },
       gateTiming,
     ),
   ]

@@ -65,7 +65,7 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
   const isInMove = (moveKind: MembershipMove['kind'], node: NodeName) =>
     moves.some(move => move.kind === moveKind && move.nodes.includes(node))
   const stoppingNodes = runningNodesBefore.filter(node => isInMove('restart', node) || isInMove('retire', node))
-  const stopCheck = { ask: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
+  const stopCheck = { type: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
   const moveStages = moves.flatMap((move, index) =>
     stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options),
   )
@@ -101,17 +101,17 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
 
 function buildInstallStage({ node, copy, install }: NewMachine, options: MembershipOptions): Stage<Action, Check> {
   const { donorNode, timeouts } = options
-  const requiredFilesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
+  const requiredFilesCheck = { type: 'machine-has-files', node, paths: copy.requiredFiles } as const
   return stage(`install-${node}`, `Set up ${node}`, [
     ...(install
       ? [
           emptyGate('unused', node, options),
-          step('install', 'Install ZooKeeper', { do: 'install-zookeeper', node, ...install }),
+          step('install', 'Install ZooKeeper', { type: 'install-zookeeper', node, ...install }),
         ]
       : []),
     emptyGate('empty', node, options),
     keepsReleaseGate(donorNode, options),
-    step('copy', `Copy the installation of ${donorNode}`, { do: 'copy-installation', node, donor: donorNode, copy }),
+    step('copy', `Copy the installation of ${donorNode}`, { type: 'copy-installation', node, donor: donorNode, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
         gate('files', `${node} has the files that are not copied`, requiredFilesCheck, timeouts.cluster),
@@ -129,7 +129,7 @@ const stageBuilders: Record<
     return [
       stage(stageId, stageTitle, [
         emptyGate('empty', newNode, options),
-        step('start', `Start ${newNode}`, { do: 'set-server-list', node: newNode, list, donor: options.donorNode }),
+        step('start', `Start ${newNode}`, { type: 'set-server-list', node: newNode, list, donor: options.donorNode }),
         canElectGate(nodes, list, options),
         ...(isVoter(list, newNode)
           ? [sameAsModelGate(newNode, false, options)]
@@ -149,7 +149,7 @@ const stageBuilders: Record<
     return [
       stage(stageId, `Change the list to ${describeList(newServerList)}`, [
         canElectGate(nodes, newServerList, options),
-        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from: oldServerList, to: newServerList }),
+        step('reconfig', 'Send reconfig', { type: 'reconfig', nodes, from: oldServerList, to: newServerList }),
         listsGate(nodes, [newServerList], options),
         inSyncGate(nodes, newServerList, options),
       ]),
@@ -162,8 +162,8 @@ const stageBuilders: Record<
       const expectedLists = oldState.listsByNode.get(remainingNodes[0] ?? '') ?? []
       return stage(`${stageId}-${node}`, `Retire ${node}`, [
         listsGate(remainingNodes, expectedLists, options),
-        findStillDeadGate(node, options) ?? step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
-        step('file', `Remove ${node} from the cluster file`, { do: 'edit-cluster-file', node, edit: null, freedId }),
+        findStillDeadGate(node, options) ?? step('retire', `Stop and disable ${node}`, { type: 'retire-server', node }),
+        step('file', `Remove ${node} from the cluster file`, { type: 'edit-cluster-file', node, edit: null, freedId }),
         // Up to its stop, it may have been one of the few that have a write.
         inSyncGate(remainingNodes, newServerList, options),
       ])
@@ -184,7 +184,7 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
     gate(
       'can-stop',
       `${node} can stop: it is down, or the others are in sync`,
-      { ask: 'server-can-stop', node, nodes, lists: listLeaderLists(move), isOutageAccepted: causesOutage(move) },
+      { type: 'server-can-stop', node, nodes, lists: listLeaderLists(move), isOutageAccepted: causesOutage(move) },
       timeouts.cluster,
     ),
     restartStep,
@@ -193,17 +193,17 @@ function buildRestartStages(stageId: string, move: MembershipMove, options: Memb
     gate(
       'joined',
       `${node} is in sync, or waits for the others to get its list`,
-      { ask: 'server-has-joined', node, nodes, list: newServerList },
+      { type: 'server-has-joined', node, nodes, list: newServerList },
       { ...timeouts.master, every: 1 },
     ),
   ]
   const handOverStages = listOutgoingVoters(move).map(node => {
-    const restartAction = { do: 'set-server-list', node, list: oldState.list, onlyIfLeading: true } as const
+    const restartAction = { type: 'set-server-list', node, list: oldState.list, onlyIfLeading: true } as const
     const restart = step('restart', `Restart ${node} if it leads`, restartAction)
     return stage(`${stageId}-${node}`, `Let another server than ${node} lead`, buildParts(node, restart, oldState.list))
   })
   const restartLanes = move.nodes.map(node =>
-    lane(node, buildParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
+    lane(node, buildParts(node, step('restart', `Restart ${node}`, { type: 'set-server-list', node, list }), list)),
   )
   const nodesToCheckInSync = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
   return [
@@ -237,7 +237,7 @@ function editSteps(node: NodeName, { editsByNode }: MembershipOptions): readonly
 const emptyGate = (gateId: string, node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
   forbidOverride(
     'Its data could replace that of the ensemble.',
-    gate(gateId, `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
+    gate(gateId, `${node} has no data`, { type: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
   )
 
 function findStillDeadGate(node: NodeName, { deadChecks, timeouts }: MembershipOptions): Gate<Check> | undefined {
@@ -254,7 +254,7 @@ function sameAsModelGate(
   return gate(
     'same',
     `${node} runs as ${model} does`,
-    { ask: 'same-as-model', node, model, serves, ...(acceptedRelease !== undefined && { acceptedRelease }) },
+    { type: 'same-as-model', node, model, serves, ...(acceptedRelease !== undefined && { acceptedRelease }) },
     { ...timeouts.cluster, within: 0, steady: 0 },
   )
 }
@@ -263,7 +263,7 @@ const samePortsGate = ({ memberPorts, timeouts }: MembershipOptions): Gate<Check
   gate(
     'same-ports',
     'The members that stay listen on the ports that they had',
-    { ask: 'same-ports', members: memberPorts },
+    { type: 'same-ports', members: memberPorts },
     { ...timeouts.cluster, steady: 0 },
   )
 
@@ -277,7 +277,7 @@ const listsGate = (
     gate(
       'lists',
       'The servers have the lists of the plan',
-      { ask: 'servers-have-lists', nodes: nodeNames, lists: allowedServerLists },
+      { type: 'servers-have-lists', nodes: nodeNames, lists: allowedServerLists },
       { ...timeouts.cluster, steady: 0 },
     ),
   )
@@ -286,7 +286,7 @@ const canElectGate = (nodes: readonly NodeName[], list: ServerList, { timeouts }
   gate(
     'can-lead',
     'Every member would survive an election',
-    { ask: 'servers-can-elect', nodes, list },
+    { type: 'servers-can-elect', nodes, list },
     { ...timeouts.cluster, steady: 0 },
   )
 
@@ -294,6 +294,6 @@ const inSyncGate = (nodes: readonly NodeName[], serverList: ServerList, { timeou
   gate(
     'in-sync',
     `${formatFullList(nodes)} are in sync, and have the same data`,
-    { ask: 'servers-in-sync', nodes, list: serverList },
+    { type: 'servers-in-sync', nodes, list: serverList },
     { ...timeouts.master, every: 1 },
   )

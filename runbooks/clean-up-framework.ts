@@ -55,7 +55,7 @@ export function buildFrameworkCleanupPlan(
           .filter(({ volumes }) => volumes.length > 0)
           .map(({ node, id: agentId, roles, volumes, keys }) =>
             step(node, `Destroy its volumes on ${node}`, {
-              do: 'destroy-volumes',
+              type: 'destroy-volumes',
               framework: frameworkKey,
               agent: agentId,
               roles,
@@ -71,7 +71,7 @@ export function buildFrameworkCleanupPlan(
           .filter(({ keys }) => keys?.freed.length !== 0)
           .map(({ node, id, roles, keys }) =>
             step(node, `Free its resources on ${node}`, {
-              do: 'unreserve',
+              type: 'unreserve',
               framework: frameworkKey,
               agent: id,
               roles,
@@ -86,4 +86,4 @@ export function buildFrameworkCleanupPlan(
 }
 
 const deleteZnodesStep = (frameworkKey: string, { path, upToZxid }: NonNullable<FrameworkToCleanUp['znodes']>) =>
-  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework: frameworkKey, path, upTo: upToZxid })
+  step('delete', `Delete ${path}`, { type: 'delete-service-znodes', framework: frameworkKey, path, upTo: upToZxid })

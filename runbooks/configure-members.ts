@@ -48,7 +48,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
     }
   const buildSettingsGate = (gateId: string, gateTitle: string, { node, changes }: MemberChanges): Gate<Check> =>
-    gate(gateId, gateTitle, { ask: 'member-has-settings', node, changes }, { ...timeouts.cluster, steady: 0 })
+    gate(gateId, gateTitle, { type: 'member-has-settings', node, changes }, { ...timeouts.cluster, steady: 0 })
   const buildNewSettingsGate = (gateId: string, { node, changes }: MemberChanges): Gate<Check> =>
     buildSettingsGate(gateId, `${node} has the new settings`, {
       node,
@@ -62,7 +62,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       ...(downMembers.length > 0 && !downMembers.includes(member.node) ? [trialStartGate([toTrial(member)])] : []),
       buildSettingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
-    restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
+    restart: step('configure', `Configure ${member.node}`, { type: 'configure-member', ...member }),
     afterRestartParts: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
     // That unit's start script is in the data folder.
     postParts: [

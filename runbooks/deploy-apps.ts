@@ -32,7 +32,7 @@ export interface ComparedApp {
   readonly needs: readonly string[]
 }
 
-export interface MarathonGroupChange extends Omit<ActionOf<'put-group'>, 'do' | 'within'> {
+export interface MarathonGroupChange extends Omit<ActionOf<'put-group'>, 'type' | 'within'> {
   readonly isNew: boolean
 }
 
@@ -85,7 +85,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
   const appsRunningGate = gate(
     'settled',
     'All deployed apps and pods are running',
-    { ask: 'apps-settled', ...appAndPodIdsToDeploy, ...(isRestore && { onlyWarns: true }) },
+    { type: 'apps-settled', ...appAndPodIdsToDeploy, ...(isRestore && { onlyWarns: true }) },
     timeouts.agent,
   )
   const { within } = timeouts.agent
@@ -130,7 +130,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
               toPartId(id),
               `${status === 'missing' ? 'Create' : status === 'same' ? 'Wait for the deployment of' : 'Update'} ${id}`,
               {
-                do: 'put-app',
+                type: 'put-app',
                 kind: appOrPod,
                 id,
                 source: getSource(id),
@@ -147,13 +147,15 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
         'surplus',
         `Delete apps and pods that are not in ${sourceLabel}, dependents first`,
         appsToRemove.map(({ kind: appOrPod, id, version }) =>
-          step(toPartId(id), `Delete ${id}`, { do: 'remove-app', kind: appOrPod, id, was: version ?? '', within }),
+          step(toPartId(id), `Delete ${id}`, { type: 'remove-app', kind: appOrPod, id, was: version ?? '', within }),
         ),
       ),
       stage(
         'empty-groups',
         `Delete groups that are not in ${sourceLabel}`,
-        removedGroups.map(id => step(toPartId(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
+        removedGroups.map(id =>
+          step(toPartId(id), `Delete the empty group ${id}`, { type: 'remove-group', id, within }),
+        ),
       ),
       stage(
         'group-settings',
@@ -176,7 +178,7 @@ function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: num
     dependencies !== undefined && `depends on ${formatShortList(dependencies) || 'nothing'}`,
   )
   return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...groupSettingTexts].join(', '), {
-    do: 'put-group',
+    type: 'put-group',
     ...group,
     within: timeoutSeconds,
   } as const)

@@ -39,7 +39,7 @@ export function buildBlueGreenSteps(
   const part = (partIdSuffix: string) => `${id.slice(1)}/${partIdSuffix}`
   const app = { kind: 'app', within: timing.within } as const
   const buildSettledGate = (name: string, appId: string) =>
-    gate(part(name), `All instances of ${appId} are healthy`, { ask: 'apps-settled', apps: [appId], pods: [] }, timing)
+    gate(part(name), `All instances of ${appId} are healthy`, { type: 'apps-settled', apps: [appId], pods: [] }, timing)
   const buildTrafficGate = (gateName: string, targetAppId: string, instanceCount: number, drainedApp: string | null) =>
     gate(
       part(gateName),
@@ -49,7 +49,7 @@ export function buildBlueGreenSteps(
     )
   return [
     step(part('start'), `Start the new version of ${id} beside the old one, as ${nextAppId}`, {
-      do: 'start-beside',
+      type: 'start-beside',
       ...app,
       id: nextAppId,
       beside: id,
@@ -64,7 +64,7 @@ export function buildBlueGreenSteps(
           buildTrafficGate('canary', nextAppId, canary, null),
           canaryDecisionGate(part('decision'), id, canary, instancesNow),
           step(part('all'), `Start all ${wantedInstanceCount} instances of ${nextAppId}`, {
-            do: 'scale-app',
+            type: 'scale-app',
             ...app,
             id: nextAppId,
             instances: wantedInstanceCount,
@@ -73,9 +73,15 @@ export function buildBlueGreenSteps(
           buildSettledGate('all-started', nextAppId),
         ]),
     buildTrafficGate('moved', nextAppId, wantedInstanceCount, id),
-    step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: oldVersion }),
+    step(part('stop'), `Stop the old version of ${id}`, {
+      type: 'scale-app',
+      ...app,
+      id,
+      instances: 0,
+      was: oldVersion,
+    }),
     step(part('replace'), `Start the new version as ${id}`, {
-      do: 'put-app',
+      type: 'put-app',
       ...app,
       id,
       source: newDefinitionSource,
@@ -85,7 +91,7 @@ export function buildBlueGreenSteps(
     }),
     buildSettledGate('replaced', id),
     buildTrafficGate('moved-back', id, wantedInstanceCount, nextAppId),
-    step(part('remove'), `Delete ${nextAppId}`, { do: 'remove-app', ...app, id: nextAppId, was: null }),
+    step(part('remove'), `Delete ${nextAppId}`, { type: 'remove-app', ...app, id: nextAppId, was: null }),
   ]
 }
 
@@ -97,7 +103,7 @@ const buildMarathonLbTrafficCheck = (
   instanceCount: number,
   drainedAppId: string | null,
   lbAppIds: readonly string[],
-): Check => ({ ask: 'gets-traffic', app: appId, instances: instanceCount, drained: drainedAppId, balancers: lbAppIds })
+): Check => ({ type: 'gets-traffic', app: appId, instances: instanceCount, drained: drainedAppId, balancers: lbAppIds })
 
 /**
  * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
@@ -106,7 +112,7 @@ const canaryDecisionGate = (gateId: string, appId: string, instances: number, ol
   gate(
     gateId,
     `Pause until you decide whether the new version of ${appId} replaces the old one`,
-    { ask: 'operator-agrees', app: appId, canary: getNextVersionAppId(appId), instances, of: oldInstanceCount },
+    { type: 'operator-agrees', app: appId, canary: getNextVersionAppId(appId), instances, of: oldInstanceCount },
     { within: 0, every: 1, steady: 0 },
   )
 
@@ -131,7 +137,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const nextAppId = getNextVersionAppId(id)
   const actionFields = { kind: 'app', within: timing.within } as const
   const buildHealthyGate = () =>
-    gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
+    gate('healthy', `All instances of ${id} are healthy`, { type: 'apps-settled', apps: [id], pods: [] }, timing)
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
@@ -142,14 +148,19 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
     accepted: [],
     stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [
-        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...actionFields, id, version }),
+        step('return', `Return ${id} to version ${version}`, {
+          type: 'return-to-version',
+          ...actionFields,
+          id,
+          version,
+        }),
         buildHealthyGate(),
       ]),
       stage('new-version', 'Remove the new version', [
         ...(nextHasTraffic
           ? [
               step('one', `Keep one instance of ${nextAppId}, so that the others of ${id} get traffic`, {
-                do: 'scale-app',
+                type: 'scale-app',
                 ...actionFields,
                 id: nextAppId,
                 instances: 1,
@@ -163,7 +174,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               ),
             ]
           : []),
-        step('remove', `Delete ${nextAppId}`, { do: 'remove-app', ...actionFields, id: nextAppId, was: null }),
+        step('remove', `Delete ${nextAppId}`, { type: 'remove-app', ...actionFields, id: nextAppId, was: null }),
         buildHealthyGate(),
       ]),
     ),

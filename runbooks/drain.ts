@@ -22,7 +22,7 @@ interface CommonOptions {
 }
 
 export interface DrainAgentsPlanOptions extends CommonOptions {
-  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStatus }[]
+  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly state: AgentStatus }[]
   readonly outages: Outages
   /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
@@ -66,7 +66,7 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
         gate(
           'marathon-answers',
           'Marathon answers, to start apps elsewhere',
-          { ask: 'marathon-answers' },
+          { type: 'marathon-answers' },
           timeouts.cluster,
         ),
         groupByHasNumberGate(timeouts.cluster),
@@ -78,7 +78,9 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
         'Keep new tasks away from all of them',
         agents.length === 1
           ? []
-          : agents.map(({ name: node, id }) => step(node, `Deactivate ${node}`, { do: 'deactivate-agent', node, id })),
+          : agents.map(({ name: node, id }) =>
+              step(node, `Deactivate ${node}`, { type: 'deactivate-agent', node, id }),
+            ),
       ),
       stage('drain', 'Drain the agents, one at a time', [
         rolling(
@@ -94,14 +96,14 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions, watched?: DcosPl
 }
 
 export function buildDrainAgentSteps(
-  { name: node, id, standing }: DrainAgentsPlanOptions['agents'][number],
+  { name: node, id, state }: DrainAgentsPlanOptions['agents'][number],
   { outages: { tolerance, stranded }, graceSeconds, timeouts }: DrainAgentsPlanOptions,
   staysDown: boolean,
   guards: readonly Gate<Check>[] = [],
 ): readonly LanePart<Action, Check>[] {
   const turn = { node, id, ...tolerance, ...(staysDown && { staysDown }) }
   return [
-    ...buildDrainParts({ turn, isActive: standing === 'active', graceSeconds, guards, timeouts }),
+    ...buildDrainParts({ turn, isActive: state === 'active', graceSeconds, guards, timeouts }),
     tasksReturnGate(node, timeouts.agent, {
       ...(staysDown && { staysDrained: true }),
       ...(stranded.length > 0 && { stranded }),
@@ -135,7 +137,7 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
         'activate',
         'Activate the agents',
         agents.flatMap(({ name: node, id }) => [
-          step(node, `Activate ${node}`, { do: 'activate-agent', node, id }),
+          step(node, `Activate ${node}`, { type: 'activate-agent', node, id }),
           agentActiveGate(`${node}-active`, node, id, timeouts.agent),
         ]),
       ),

@@ -10,7 +10,7 @@ import { mesosRegistryWritableGates } from './gates.ts'
 
 export interface ForgetAgentOptions extends BasePlanOptions {
   readonly masters: readonly string[]
-  readonly goneAction: Extract<Action, { do: 'mark-agent-gone' }>
+  readonly goneAction: Extract<Action, { type: 'mark-agent-gone' }>
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaitedByMesos: boolean
   readonly timing: GateTiming
@@ -27,7 +27,7 @@ export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
   const notAwaitedGate = gate(
     'not-awaited',
     'Mesos no longer waits for the agent',
-    { ask: 'agent-not-awaited', id: goneAction.id },
+    { type: 'agent-not-awaited', id: goneAction.id },
     { ...timing, within: reregisterWaitSeconds, steady: 0 },
   )
   return {

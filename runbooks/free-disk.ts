@@ -39,7 +39,7 @@ export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookee
       const deletableItems = itemsByKind.get(kind) ?? []
       return deletableItems.length > 0 ? [{ node, address, items: deletableItems }] : []
     })
-    return perNode.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: perNode })] : []
+    return perNode.length > 0 ? [step(kind, titles[kind], { type: 'free-disk', kind, limits, nodes: perNode })] : []
   })
   return {
     format: 1,

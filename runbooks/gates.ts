@@ -13,22 +13,22 @@ type Masters = readonly NodeName[]
 export const pollEverySecond = (timing: GateTiming): GateTiming => ({ ...timing, every: Math.min(timing.every, 1) })
 
 export const exhibitorAllServingGate = (masterNames: Masters, timing: GateTiming): CheckGate =>
-  gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters: masterNames }, timing)
+  gate('all-serving', 'Exhibitor: every master is serving', { type: 'all-serving', masters: masterNames }, timing)
 
 export const zookeeperQuorumGate = (masterNames: Masters, timing: GateTiming, downMasters: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
-    { ask: 'zookeeper-quorum', masters: masterNames, ...(downMasters.length > 0 && { unreached: downMasters }) },
+    { type: 'zookeeper-quorum', masters: masterNames, ...(downMasters.length > 0 && { unreached: downMasters }) },
     timing,
   )
 
 export const oneMesosLeaderGate = (masterNames: Masters, timing: GateTiming): CheckGate =>
-  gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters: masterNames }, timing)
+  gate('one-mesos-leader', 'Mesos: one master leads', { type: 'one-mesos-leader', masters: masterNames }, timing)
 
 /** Checks that the masters have recovered their registrar logs. `gateTitle` should name those masters. */
 export const registrarRecoveredGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
-  gate('registrar-recovered', gateTitle, { ask: 'registrar-recovered', masters: masterNames }, timing)
+  gate('registrar-recovered', gateTitle, { type: 'registrar-recovered', masters: masterNames }, timing)
 
 /** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
 export const mesosRegistryWritableGates = (masterNames: Masters, timing: GateTiming): readonly CheckGate[] => [
@@ -47,7 +47,7 @@ export const agentsRegisteredGate = (wantedAgents: readonly NodeName[] | 'all-kn
   gate(
     'agents-registered',
     wantedAgents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
-    { ask: 'agents-registered', wanted: wantedAgents },
+    { type: 'agents-registered', expected: wantedAgents },
     timing,
   )
 
@@ -56,7 +56,11 @@ export const otherMastersHealthyGate = (excludedMaster: NodeName, masters: Maste
   gate(
     'others-are-well',
     'The other masters keep a quorum',
-    { ask: 'others-are-well', node: excludedMaster, others: masters.filter(candidate => candidate !== excludedMaster) },
+    {
+      type: 'others-are-well',
+      node: excludedMaster,
+      others: masters.filter(candidate => candidate !== excludedMaster),
+    },
     timing,
   )
 
@@ -65,7 +69,7 @@ export const mastersCanLeadGate = (masters: Masters, timing: GateTiming, stoppin
   gate(
     'masters-can-lead',
     stopping === undefined || masters.includes(stopping) ? 'Every master could lead' : 'Every other master could lead',
-    { ask: 'masters-can-lead', masters, ...(stopping !== undefined && { stopping }) },
+    { type: 'masters-can-lead', masters, ...(stopping !== undefined && { stopping }) },
     { ...timing, steady: 0 },
   )
 
@@ -76,20 +80,20 @@ export const filesCompleteGate = (members: Masters): CheckGate =>
     gate(
       'files-complete',
       `ZooKeeper on ${members.length === 1 ? members[0] : 'each master'} has its whole tree on disk`,
-      { ask: 'files-complete', members },
+      { type: 'files-complete', members },
       { within: 0, every: 1800, steady: 0 },
     ),
   )
 
 export const marathonConnectedGate = (gateTitle: string, masterNames: Masters, timing: GateTiming): CheckGate =>
-  gate('marathon-connected', gateTitle, { ask: 'marathon-connected', masters: masterNames }, timing)
+  gate('marathon-connected', gateTitle, { type: 'marathon-connected', masters: masterNames }, timing)
 
 /** @param of the apps, pods and groups whose deployments count; by default all */
 export const noDeploymentsGate = (timing: GateTiming, of?: readonly string[]): CheckGate =>
   gate(
     'no-deployments',
     `Marathon: no deployment is running${of ? ' for these apps' : ''}`,
-    { ask: 'no-deployments', ...(of && { of }) },
+    { type: 'no-deployments', ...(of && { of }) },
     timing,
   )
 
@@ -98,7 +102,7 @@ export const groupByHasNumberGate = (timing: GateTiming, targetVersion?: string)
   gate(
     'group-by-has-number',
     'Marathon: no constraint would stop its launches',
-    { ask: 'group-by-has-number', ...(targetVersion !== undefined && { targetVersion }) },
+    { type: 'group-by-has-number', ...(targetVersion !== undefined && { targetVersion }) },
     { ...timing, steady: 0 },
   )
 
@@ -127,7 +131,7 @@ export const healthyAsBeforeGate = (
     apps,
   }
   const asBeforeCheck = {
-    ask: 'as-before',
+    type: 'as-before',
     baseline,
     ...(spreadApps.length > 0 && { spreadApps }),
     ...(idsMayChange && { idsMayChange }),
@@ -136,10 +140,10 @@ export const healthyAsBeforeGate = (
 }
 
 export const hostsReadyGate = (masters: Masters, timing: GateTiming): CheckGate =>
-  gate('hosts-ready', 'Hosts: clocks and disks are healthy', { ask: 'hosts-ready', masters }, timing)
+  gate('hosts-ready', 'Hosts: clocks and disks are healthy', { type: 'hosts-ready', masters }, timing)
 
 export const storeWritableGate = (storeLocation: string, timing: GateTiming): CheckGate =>
-  gate('store-writable', `${storeLocation} is writable`, { ask: 'store-writable', store: storeLocation }, timing)
+  gate('store-writable', `${storeLocation} is writable`, { type: 'store-writable', store: storeLocation }, timing)
 
 /**
  * Checks that an agent can start again as the same one. `version` is its DC/OS version afterwards; `reinstalls`
@@ -151,21 +155,22 @@ export const agentCanStartGate = (
   reinstalls: boolean,
   timing: GateTiming,
 ): CheckGate =>
-  gate('attributes-kept', `${node} can start again`, { ask: 'attributes-kept', node, version, reinstalls }, timing)
+  gate('attributes-kept', `${node} can start again`, { type: 'attributes-kept', node, version, reinstalls }, timing)
 
 export const mastersCanStartGate = (
   title: string,
   masters: Masters,
   isReinstall: boolean,
   timing: GateTiming,
-): CheckGate => gate('masters-can-start', title, { ask: 'masters-can-start', masters, reinstalls: isReinstall }, timing)
+): CheckGate =>
+  gate('masters-can-start', title, { type: 'masters-can-start', masters, reinstalls: isReinstall }, timing)
 
 /** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
 export function applicationsStoppedGates(applications: readonly StoppedApplication[], timing: GateTiming): CheckGate[] {
   if (applications.length === 0) return []
   const applicationNamesText = formatFullList(applications.map(({ name }) => name))
   const gateTitle = `${applicationNamesText} ${applications.length === 1 ? 'is' : 'are'} still stopped`
-  const stillStoppedCheck = { ask: 'applications-stopped', applications } as const
+  const stillStoppedCheck = { type: 'applications-stopped', applications } as const
   return [
     forbidOverride(
       'the plan was made for the data of stopped servers',
@@ -175,13 +180,13 @@ export function applicationsStoppedGates(applications: readonly StoppedApplicati
 }
 
 export const overlaySubnetsGate = (timing: GateTiming): CheckGate =>
-  gate('overlay', 'Agents use their own overlay subnets', { ask: 'overlay-subnets' }, timing)
+  gate('overlay', 'Agents use their own overlay subnets', { type: 'overlay-subnets' }, timing)
 
 export const databasesReplicatedGate = (masters: Masters, timing: GateTiming): CheckGate =>
-  gate('databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters }, timing)
+  gate('databases', 'Overlay log, CockroachDB and etcd have all copies', { type: 'databases-healthy', masters }, timing)
 
 export const memberSyncedGate = (gateTitle: string, node: NodeName, peers: Masters, timing: GateTiming): CheckGate =>
-  gate('member-is-filled', gateTitle, { ask: 'member-is-filled', node, others: peers }, timing)
+  gate('member-is-filled', gateTitle, { type: 'member-is-filled', node, others: peers }, timing)
 
 export const agentActiveGate = (gateId: string, agentName: NodeName, agentId: string, timing: GateTiming): CheckGate =>
-  gate(gateId, `${agentName} is active`, { ask: 'agent-standing', node: agentName, id: agentId, is: 'active' }, timing)
+  gate(gateId, `${agentName} is active`, { type: 'agent-standing', node: agentName, id: agentId, is: 'active' }, timing)

@@ -10,7 +10,7 @@ import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster'> {
   readonly risks?: readonly Risk[]
-  readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
+  readonly bundle: Omit<ActionOf<'generate-bundle'>, 'type'>
   /** The name under which the current configuration is saved in genconf. */
   readonly savedConfigName: string
   /** The names of the changed settings. Values are left out because they may be secrets. */
@@ -23,7 +23,7 @@ export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster'> {
  * folders with mode 0777 (dcos/dcos gen/util.py), and root must not write into such folders.
  */
 const protectServedFiles = (genconf: string): Step<Action> =>
-  step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
+  step('protect', 'Make the served files read-only for other users', { type: 'protect-served-files', genconf })
 
 export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
   const { cluster, bundle, savedConfigName, changedKeys, warnings, risks = [] } = options
@@ -53,12 +53,12 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
       stage('bundle', 'Prepare the bundle on the bootstrap host', [
         protectServedFiles(genconf),
         step('keep-config', 'Keep the configuration that runs now', {
-          do: 'keep-config',
+          type: 'keep-config',
           master: masterName,
           genconf,
           name: savedConfigName,
         }),
-        step('generate', 'Generate the bundle', { do: 'generate-bundle', ...bundle }),
+        step('generate', 'Generate the bundle', { type: 'generate-bundle', ...bundle }),
       ]),
     ),
   }
@@ -72,7 +72,7 @@ export interface BundleLocation {
 export const buildServeBundleSteps = ({ genconf, name }: BundleLocation): readonly Step<Action>[] => [
   // Make the served files read-only again: somebody may have run the installer by hand since the bundle was prepared.
   protectServedFiles(genconf),
-  step('serve-bundle', 'Serve the new bundle to new nodes', { do: 'serve-bundle', genconf, bundle: name }),
+  step('serve-bundle', 'Serve the new bundle to new nodes', { type: 'serve-bundle', genconf, bundle: name }),
 ]
 
 export const buildFinishUpgradePlan = (

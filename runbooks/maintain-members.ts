@@ -86,12 +86,12 @@ function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMainten
     gate(
       id,
       hasKnownBroker ? "Kafka's replicas are in sync" : `${node} has no Kafka broker, or all replicas are in sync`,
-      { ask: 'kafka-in-sync', roots, ...(!hasKnownBroker && { ifBrokerOn: node }) },
+      { type: 'kafka-in-sync', roots, ...(!hasKnownBroker && { ifBrokerOn: node }) },
       { ...timeouts.master, steady: 0 },
     )
   const partGroups: LaneParts[] = []
   if (work.command) {
-    const restart = step('command', `Patch ${node}`, { do: 'run-install-command', node, ...work.command })
+    const restart = step('command', `Patch ${node}`, { type: 'run-install-command', node, ...work.command })
     partGroups.push(
       buildMemberParts(
         { node, gates: [buildKafkaGate('kafka')], restart, mustStaySame: true },
@@ -107,7 +107,7 @@ function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMainten
     const reboot = { node, gates, restart: rebootStep(node, work), postParts: [sameMachineGate(node, timeouts.master)] }
     const rebootParts = buildMemberParts(reboot, options, targets.length)
     // That comparison would report each unit that the boot has restarted.
-    partGroups.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.ask !== 'same-server')))
+    partGroups.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.type !== 'same-server')))
   }
   return [
     ...partGroups.flat(),
@@ -123,7 +123,7 @@ function notDowngradedGates(node: NodeName, options: MemberMaintenanceOptions): 
   if (version === undefined) return []
   const timing = { ...options.timeouts.cluster, steady: 0 }
   return [
-    gate('not-older', `${node} has no older ZooKeeper than planned`, { ask: 'not-downgraded', node, version }, timing),
+    gate('not-older', `${node} has no older ZooKeeper than planned`, { type: 'not-downgraded', node, version }, timing),
   ]
 }
 

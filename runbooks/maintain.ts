@@ -32,7 +32,7 @@ export const aroundReboot = (laneParts: LaneParts, isFirstStop = false): LanePar
 export function rebootStep(nodeName: NodeName, { reboot, bootTimeoutSeconds }: MaintenanceWork): Step<Action> {
   const onlyIfNeeded = reboot === 'if-needed'
   const stepTitle = `Reboot ${nodeName}${onlyIfNeeded ? ' if it needs that' : ''}`
-  return step('reboot', stepTitle, { do: 'reboot-node', node: nodeName, onlyIfNeeded, timeLimit: bootTimeoutSeconds })
+  return step('reboot', stepTitle, { type: 'reboot-node', node: nodeName, onlyIfNeeded, timeLimit: bootTimeoutSeconds })
 }
 
 export function survivesRebootGates(
@@ -42,14 +42,14 @@ export function survivesRebootGates(
 ): Gate<Check>[] {
   if (maintenanceWork.reboot === 'never' || nodeNames.length === 0) return []
   const gateTitle = `${nodeNames.length === 1 ? nodeNames[0] : 'Each node'} will come back from a boot`
-  return [gate('comes-back', gateTitle, { ask: 'survives-reboot', nodes: nodeNames }, { ...timing, steady: 0 })]
+  return [gate('comes-back', gateTitle, { type: 'survives-reboot', nodes: nodeNames }, { ...timing, steady: 0 })]
 }
 
 export const sameMachineGate = (node: NodeName, timing: GateTiming): Gate<Check> =>
   gate(
     'same-machine',
     `${node} has its mounts and services back`,
-    { ask: 'same-machine', node },
+    { type: 'same-machine', node },
     { ...timing, steady: 0 },
   )
 
@@ -58,7 +58,7 @@ export function hostChangesGate(nodeName: NodeName, maintenanceWork: Maintenance
   return gate(
     'changes',
     `${nodeName} says what has changed`,
-    { ask: 'host-changes', node: nodeName, before: hostVersionsBefore },
+    { type: 'host-changes', node: nodeName, before: hostVersionsBefore },
     { ...timing, steady: 0 },
   )
 }

@@ -72,7 +72,7 @@ const memberServesGate = (
     'serves',
     `${memberName} serves${expectedVersion === undefined ? '' : ` with ${expectedVersion},`} and has caught up${passesIfNoneServes ? ', or there is no quorum yet' : ''}`,
     {
-      ask: 'members-serve',
+      type: 'members-serve',
       members: [memberName],
       ...(expectedVersion !== undefined && { version: expectedVersion }),
       ...(passesIfNoneServes && { unlessNoneServes: passesIfNoneServes }),
@@ -84,7 +84,7 @@ export const trialStartGate = (memberTrials: readonly MemberTrial[], zookeeperVe
   gate(
     'trial',
     `A copy of ${memberTrials.length === 1 ? memberTrials[0]?.node : 'each member'} starts${zookeeperVersion === undefined ? '' : ` with ${zookeeperVersion}`}, and serves its data`,
-    { ask: 'members-can-start', members: memberTrials },
+    { type: 'members-can-start', members: memberTrials },
     trialTiming,
   )
 
@@ -97,7 +97,7 @@ export function keepsReleaseGate(node: NodeName, { nextReleases, timeouts }: Mem
   return gate(
     'release',
     `${node} would start with the release of the plan`,
-    { ask: 'keeps-release', node, ...(accepted !== undefined && { accepted }) },
+    { type: 'keeps-release', node, ...(accepted !== undefined && { accepted }) },
     { ...timeouts.cluster, steady: 0 },
   )
 }
@@ -121,7 +121,7 @@ export const buildMemberRollout = (
   )
 
 const withKeptZxid = (restart: Step<Action>, keptZxid: string | undefined): Step<Action> =>
-  keptZxid !== undefined && restart.action.do === 'run-install-command'
+  keptZxid !== undefined && restart.action.type === 'run-install-command'
     ? { ...restart, action: { ...restart.action, keptZxid } }
     : restart
 
@@ -149,7 +149,7 @@ export function buildMemberParts(
     gate(
       'can-lead',
       'Every member would survive an election',
-      { ask: 'masters-can-lead', stopping: node },
+      { type: 'masters-can-lead', stopping: node },
       { ...timeouts.cluster, steady: 0 },
     ),
     ...(restart ? [filesCompleteGate([node])] : []),
@@ -157,7 +157,7 @@ export function buildMemberParts(
       'can-stop',
       `${node} can stop: ${alreadyDown ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,
       {
-        ask: 'member-can-stop',
+        type: 'member-can-stop',
         node,
         isOutageAccepted: hasOutage(risks),
         ...(alreadyDown && { mayBeDown: true }),
@@ -173,16 +173,23 @@ export function buildMemberParts(
           gate(
             'answers',
             `${node} answers`,
-            { ask: 'members-serve', members: [node] },
+            { type: 'members-serve', members: [node] },
             { ...pollEverySecond(timeouts.master), steady: 0 },
           ),
-          step('stop-if-empty', `Stop ${node} if it is empty`, { do: 'stop-empty-server', node, zxid: zxidBefore }),
-          gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid: zxidBefore }, noWait),
+          step('stop-if-empty', `Stop ${node} if it is empty`, { type: 'stop-empty-server', node, zxid: zxidBefore }),
+          gate('kept-data', `${node} still has its data`, { type: 'server-kept-data', node, zxid: zxidBefore }, noWait),
         ]),
     memberServesGate(node, expectedVersion, timeouts, alreadyDown?.noMemberServes === true && rolloutMemberCount > 1),
     ...postParts,
     ...(restart && !alreadyDown?.downNodes.includes(node)
-      ? [gate('same', compareTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
+      ? [
+          gate(
+            'same',
+            compareTitle,
+            { type: 'same-server', node, onlyReports: !mustStaySame },
+            { ...noWait, steady: 0 },
+          ),
+        ]
       : []),
   ]
 }
@@ -196,7 +203,7 @@ export const membersReadyGate = (
   gate(
     'ready',
     'ZooKeeper can be stopped and started, and has disk space',
-    { ask: 'members-ready', members: memberNames, room: requiredFreeDiskKib },
+    { type: 'members-ready', members: memberNames, room: requiredFreeDiskKib },
     timing,
   )
 
@@ -208,7 +215,7 @@ export const membersServeGate = (
   gate(
     'all-serve',
     `Every member serves${expectedVersion === undefined ? '' : ` with ${expectedVersion}`}, is in sync and has the same data`,
-    { ask: 'members-serve', members: memberNames, ...(expectedVersion !== undefined && { version: expectedVersion }) },
+    { type: 'members-serve', members: memberNames, ...(expectedVersion !== undefined && { version: expectedVersion }) },
     timing,
   )
 
@@ -241,10 +248,10 @@ export const configManagementNote = changeNote('If Ansible or Puppet writes zoo.
 export const rolloutOrderTitle = 'one at a time: observers, followers, the leader last'
 
 export const restartMemberStep = (memberName: NodeName): Step<Action> =>
-  step('restart', `Restart ${memberName}`, { do: 'restart-member', node: memberName })
+  step('restart', `Restart ${memberName}`, { type: 'restart-member', node: memberName })
 
 export const editClusterFileStep = (node: NodeName, memberEdit: MemberEdit): Step<Action> =>
-  step(`file-${node}`, `Write ${node} into the cluster file`, { do: 'edit-cluster-file', node, edit: memberEdit })
+  step(`file-${node}`, `Write ${node} into the cluster file`, { type: 'edit-cluster-file', node, edit: memberEdit })
 
 export function buildMemberRestartPlan(
   memberNames: readonly NodeName[],
@@ -260,7 +267,7 @@ export function buildMemberRestartPlan(
     node,
     gates: downMemberNames.length > 0 && !downMemberNames.includes(node) ? [trialStartGate([{ node }])] : [],
     restart: installCommand
-      ? step('install', `Update ${node}`, { do: 'run-install-command', node, ...installCommand })
+      ? step('install', `Update ${node}`, { type: 'run-install-command', node, ...installCommand })
       : restartMemberStep(node),
     mustStaySame: installCommand !== undefined,
   }))

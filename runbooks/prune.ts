@@ -10,7 +10,7 @@ export interface PruneBackupsPlanOptions {
   readonly store: string
   readonly rules: RetentionRules
   /** The backups to delete, oldest first, so that an interrupted prune has deleted the oldest. */
-  readonly remove: readonly { readonly backup: string; readonly because: string }[]
+  readonly remove: readonly { readonly backup: string; readonly reason: string }[]
   readonly leftovers: readonly { readonly backupName: string; readonly description: string }[]
   /** The keys of unfinished uploads that don't belong to an incomplete backup. */
   readonly uploads: readonly string[]
@@ -23,7 +23,7 @@ export interface PruneBackupsPlanOptions {
 export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
   const { cluster, store, rules, remove, leftovers, uploads, leftoversAfterSeconds: leftoverSeconds, notes } = options
   const cancelUploadsStep = step('uploads', 'Cancel unfinished uploads', {
-    do: 'discard-uploads',
+    type: 'discard-uploads',
     store,
     keys: uploads,
     olderThan: leftoverSeconds,
@@ -41,14 +41,14 @@ export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPla
       stage(
         'remove',
         'Delete the backups that no rule keeps',
-        remove.map(({ backup: backupName, because }) =>
-          step(backupName, `Delete ${backupName}`, { do: 'remove-backup', store, backup: backupName, rules, because }),
+        remove.map(({ backup: backupName, reason }) =>
+          step(backupName, `Delete ${backupName}`, { type: 'remove-backup', store, backup: backupName, rules, reason }),
         ),
       ),
       stage('clear', 'Delete leftovers of interrupted backups', [
         ...leftovers.map(({ backupName, description: remains }) =>
           step(backupName, `Delete what is left of ${backupName}: ${remains}`, {
-            do: 'remove-leftover',
+            type: 'remove-leftover',
             store,
             backup: backupName,
             olderThan: leftoverSeconds,

@@ -50,7 +50,7 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
       gate(
         'ready',
         `${node} is reachable, can be stopped and started, and has enough disk space`,
-        { ask: 'members-ready', members: [node], room: minKib },
+        { type: 'members-ready', members: [node], room: minKib },
         timeouts.cluster,
       ),
     ],
@@ -70,7 +70,7 @@ export const buildWriteSnapshotPlan = (
   title: `Have ZooKeeper on ${node} in ${cluster.name} write its tree to disk`,
   stages: nonEmptyStages(
     stage('snapshot', 'Write a snapshot', [
-      step('write', `Have ${node} write a snapshot`, { do: 'write-snapshot', node }),
+      step('write', `Have ${node} write a snapshot`, { type: 'write-snapshot', node }),
       filesCompleteGate([node]),
     ]),
   ),
@@ -94,7 +94,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, pr
       gate(
         gateId,
         `ZooKeeper is healthy and in sync on ${sourceNodeNamesText}`,
-        { ask: 'others-can-fill', node, others: sourceNodes },
+        { type: 'others-can-fill', node, others: sourceNodes },
         timeouts.cluster,
       ),
     )
@@ -111,7 +111,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, pr
       ]),
       ...(runbook === 'rebuild-member' ? [emptyTrialStage(rebuiltNodeAsList)] : []),
       stage('lay', 'Prepare an empty data folder', [
-        step('empty', `Prepare an empty data folder on ${node}`, { do: 'lay-empty-zookeeper', node, room: minKib }),
+        step('empty', `Prepare an empty data folder on ${node}`, { type: 'lay-empty-zookeeper', node, room: minKib }),
         ...prepareSteps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [

@@ -23,7 +23,7 @@ import { buildRestoreIamParts } from './restore-iam.ts'
 import { keepVolumesParts } from './volumes.ts'
 
 type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-etcd-image' | 'lay-survivor-data'>
-type CheckOf<K extends Check['ask']> = Extract<Check, { ask: K }>
+type CheckOf<K extends Check['type']> = Extract<Check, { type: K }>
 
 export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'accepted'> {
   readonly summaryNotes: readonly Note[]
@@ -94,7 +94,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const buildNodeStage = (stageId: string, stageTitle: string, nodeActions: Parameters<typeof onEachNode>[2]) =>
     onEachNode(stageId, stageTitle, nodeActions, timeouts.cluster)
   const buildReleaseActions = (heldServices: readonly HeldService[]) =>
-    masters.map(node => ({ do: 'release-services', node, services: heldServices }) as const)
+    masters.map(node => ({ type: 'release-services', node, services: heldServices }) as const)
   // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
   const dataToPutInPlace = [
     { dataKind: 'replicated-log', dataLabel: "Mesos' logs", lay: data.mesosLogs },
@@ -121,7 +121,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check the masters', [
-        gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, timeouts.cluster),
+        gate('no-running-step', 'No step of another run still runs', { type: 'no-running-step' }, timeouts.cluster),
       ]),
       // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
       buildNodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
@@ -131,19 +131,19 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       buildNodeStage(
         'folders',
         'Prepare the data folders',
-        masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
+        masters.map(node => ({ type: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
       ),
       stage('data', 'Put the same data on every master', [
         ...dataToPutInPlace.map(({ dataKind, dataLabel, lay }) => step(`${dataKind}/copy`, `Copy ${dataLabel}`, lay)),
         ...dataToPutInPlace.map(({ dataKind, dataLabel }) =>
-          step(`${dataKind}/switch`, `Switch to ${dataLabel}`, { do: 'put-data-in-place', what: dataKind, masters }),
+          step(`${dataKind}/switch`, `Switch to ${dataLabel}`, { type: 'put-data-in-place', what: dataKind, masters }),
         ),
       ]),
       stage(
         'old-masters',
         'Check the old addresses',
         addresses.length > 0
-          ? [gate('silent', 'No old master has come back', { ask: 'old-masters-silent', addresses }, timeouts.cluster)]
+          ? [gate('silent', 'No old master has come back', { type: 'old-masters-silent', addresses }, timeouts.cluster)]
           : [],
       ),
       // Mesos gives up on an agent that has not returned in time, so it starts only once all can find it.
@@ -167,7 +167,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         gate(
           'returned',
           'Mesos: the agents are back',
-          { ask: 'agents-returned', agents: options.agents },
+          { type: 'agents-returned', agents: options.agents },
           timeouts.master,
         ),
         // Agents that the plan could not know of register meanwhile, with their tasks.
@@ -177,7 +177,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
               gate(
                 'tasks',
                 'Marathon will end no task',
-                { ask: 'marathon-knows-tasks', frameworkId },
+                { type: 'marathon-knows-tasks', frameworkId },
                 lateAgentsTiming,
               ),
             ]),

@@ -47,7 +47,12 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
 }
 
 export const etcdRestoredGate = (masters: readonly string[], timing: GateTiming): Gate<Check> =>
-  gate('etcd-restored', 'etcd is one healthy cluster with the restored keys', { ask: 'etcd-restored', masters }, timing)
+  gate(
+    'etcd-restored',
+    'etcd is one healthy cluster with the restored keys',
+    { type: 'etcd-restored', masters },
+    timing,
+  )
 
 /**
  * Calico watches etcd from every node, and misses changes once the revision has gone back.
@@ -60,9 +65,9 @@ export function buildCalicoStage(
 ): Stage<Action, Check> {
   return stage('calico', 'Restart Calico, and bring its Docker network back', [
     ...(source
-      ? [step('v2-keys', "Restore the keys of etcd's v2 API", { do: 'restore-etcd-v2-keys', node, source } as const)]
+      ? [step('v2-keys', "Restore the keys of etcd's v2 API", { type: 'restore-etcd-v2-keys', node, source } as const)]
       : []),
-    step('restart', 'Restart Calico on all masters and agents', { do: 'restart-calico', node }),
-    gate('network', 'Docker has its Calico network', { ask: 'calico-network', node }, timing),
+    step('restart', 'Restart Calico on all masters and agents', { type: 'restart-calico', node }),
+    gate('network', 'Docker has its Calico network', { type: 'calico-network', node }, timing),
   ])
 }

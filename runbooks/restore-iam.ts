@@ -35,13 +35,13 @@ export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
 export function buildRestoreIamParts(options: RestoreIamPartsOptions): readonly (Step<Action> | Gate<Check>)[] {
   const { masters, node, source, skipsDump, timeouts } = options
   const saveDatabaseParts = [
-    gate('answers', `The IAM database answers on ${node}`, { ask: 'iam-answers', node }, timeouts.master),
-    step('save', `Save the current database on ${node}`, { do: 'save-iam', node }),
+    gate('answers', `The IAM database answers on ${node}`, { type: 'iam-answers', node }, timeouts.master),
+    step('save', `Save the current database on ${node}`, { type: 'save-iam', node }),
   ]
   return [
     ...(skipsDump ? [] : saveDatabaseParts),
     step('restore', `Load the backup's database on ${node}`, {
-      do: 'restore-iam',
+      type: 'restore-iam',
       node,
       source,
       ...(skipsDump && { unsaved: skipsDump }),
@@ -49,11 +49,11 @@ export function buildRestoreIamParts(options: RestoreIamPartsOptions): readonly 
     gate(
       'restored',
       'The database has the rows of the backup',
-      { ask: 'iam-restored', node, source },
+      { type: 'iam-restored', node, source },
       timeouts.cluster,
     ),
     ...masters.map(master =>
-      step(`${master}/reload`, `Restart Bouncer and Admin Router on ${master}`, { do: 'reload-iam', node: master }),
+      step(`${master}/reload`, `Restart Bouncer and Admin Router on ${master}`, { type: 'reload-iam', node: master }),
     ),
   ]
 }

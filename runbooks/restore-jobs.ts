@@ -47,13 +47,13 @@ export function buildRestoreJobsPlan(comparedJobs: readonly ComparedJob[], optio
         'jobs',
         'Restore jobs with their schedules',
         jobsToCreateOrUpdate.map(({ id, is: status, was }) =>
-          step(id, `${status === 'missing' ? 'Create' : 'Update'} ${id}`, { do: 'put-job', id, source, was }),
+          step(id, `${status === 'missing' ? 'Create' : 'Update'} ${id}`, { type: 'put-job', id, source, was }),
         ),
       ),
       stage(
         'surplus',
         'Delete jobs that are not in the backup',
-        removed.map(({ id, was }) => step(id, `Delete ${id}`, { do: 'remove-job', id, was })),
+        removed.map(({ id, was }) => step(id, `Delete ${id}`, { type: 'remove-job', id, was })),
       ),
     ),
   }

@@ -87,7 +87,7 @@ const restoredGate = ({ masters, stageAction, timeouts }: RestoreReplicatedLogsO
     'restored',
     'Every master has the restored logs',
     {
-      ask: 'restored-data-serves',
+      type: 'restored-data-serves',
       what: 'replicated-log',
       masters,
       image: stageAction.source?.sha256 ?? 'empty',

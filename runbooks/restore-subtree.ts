@@ -65,17 +65,17 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
   const stoppedGate = gate(
     'schedulers-stopped',
     'No scheduler runs whose znodes change',
-    { ask: 'schedulers-stopped', ...restore },
+    { type: 'schedulers-stopped', ...restore },
     { ...comparing, every: Math.min(timeouts.cluster.every, 2), steady: 0 },
   )
-  const matches = { ask: 'subtree-as-backup', ...restore, ...(stop && { afterStop: stopStepId }) } as const
+  const matches = { type: 'subtree-as-backup', ...restore, ...(stop && { afterStop: stopStepId }) } as const
   const writing = omitFalse<Step<Action> | Gate<Check>>(
     options.touchesScheduler === true &&
       forbidOverride('a scheduler that runs would go on with the data in its memory', stoppedGate),
     // Until its stop, a scheduler may have created another volume.
     ...(stop ? volumesKeptGates('volumes-after-stop', volumes, timeouts.cluster) : []),
     ...applicationsStoppedGates(options.stoppedApps ?? [], timeouts.cluster),
-    step('restore', `Restore ${subject}`, { do: 'restore-subtree', ...restore }),
+    step('restore', `Restore ${subject}`, { type: 'restore-subtree', ...restore }),
     gate(
       'as-backup',
       deletion ? `${into} has the deleted znodes` : `${service ?? into} matches the backup`,
@@ -109,7 +109,7 @@ export function buildRestoreSubtreePlan(options: RestoreSubtreeOptions): DcosPla
       ]),
       stage('after', 'Check the restored cluster', [
         ...listMasterSchedulers(stop).map(name =>
-          gate(`${name}-answers`, `${schedulerNames[name]} answers`, { ask: `${name}-answers` }, timeouts.master),
+          gate(`${name}-answers`, `${schedulerNames[name]} answers`, { type: `${name}-answers` }, timeouts.master),
         ),
         ...(awaited ? [servicesReturnGate(awaited, timeouts)] : []),
       ]),
@@ -131,7 +131,7 @@ const whileStopped = (
   id: 'subtree/while-stopped',
   title: `Without ${nameStopped(stop)}`,
   open: step(stopStepId, `Stop ${nameStopped(stop)}`, {
-    do: 'stop-schedulers',
+    type: 'stop-schedulers',
     ...stop,
     // Not by the live size, since a saved plan must come out the same again.
     backAfter: Math.max(
@@ -141,7 +141,7 @@ const whileStopped = (
   }),
   parts: parts.map(part => ({ ...part, id: `subtree/${part.id}` })),
   close: step('subtree/start', `Start ${nameStopped(stop)}`, {
-    do: 'start-schedulers',
+    type: 'start-schedulers',
     ...stop,
     ...(settings && { settings }),
   }),

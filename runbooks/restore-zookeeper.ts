@@ -44,11 +44,11 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
   const newerTasksGate = gate(
     'newer-tasks',
     'Marathon has ended the newer tasks',
-    { ask: 'apps-restarted', apps: [] },
+    { type: 'apps-restarted', apps: [] },
     timeouts.cluster,
   )
   const activation = activate.flatMap(({ node, id }) => [
-    step(`activate-${node}`, `Activate ${node}`, { do: 'activate-agent', node, id }),
+    step(`activate-${node}`, `Activate ${node}`, { type: 'activate-agent', node, id }),
     agentActiveGate(`${node}-active`, node, id, timeouts.master),
   ])
   return {
@@ -78,7 +78,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         restoredDataServedGate(options),
         // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
         ...mesosHealthyGates(masters, 'all-known', timeouts.master),
-        gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, timeouts.master),
+        gate('marathon-answers', 'Marathon answers', { type: 'marathon-answers' }, timeouts.master),
         // A scheduler that has started since still has the other state in its memory, and would destroy volumes by that.
         ...(activate.length > 0 ? [newerTasksGate, ...activation] : []),
         servicesReturnGate(awaited, timeouts),
@@ -95,7 +95,7 @@ export const servicesReturnGate = (
   gate(
     'apps',
     'The services run again',
-    { ask: 'apps-restarted', ...awaited },
+    { type: 'apps-restarted', ...awaited },
     (awaited.served?.length && timeouts.agent) || timeouts.cluster,
   )
 
@@ -112,7 +112,7 @@ const buildCommonZookeeperRestoreFields = ({
   onFailure: 'pause',
   cluster,
   title:
-    action.do === 'lay-zookeeper-image'
+    action.type === 'lay-zookeeper-image'
       ? `Restore ZooKeeper of ${cluster.name} from ${action.source.backup}`
       : `Undo restore ${action.source.run} of ${cluster.name}`,
   notes: toPlanNotes(notes),
@@ -123,7 +123,7 @@ const restoredDataServedGate = ({ masters, action, sample, timeouts }: CommonOpt
   gate(
     'restored',
     'ZooKeeper serves the restored data',
-    { ask: 'restored-data-serves', what: 'zookeeper', masters, image: `${action.source.sha256}@${action.at}`, sample },
+    { type: 'restored-data-serves', what: 'zookeeper', masters, image: `${action.source.sha256}@${action.at}`, sample },
     timeouts.cluster,
   )
 
@@ -139,15 +139,20 @@ export const buildStopReplaceDataStartBlock = (
     id: 'swap/while-stopped',
     title: `While ${serviceDisplayName} is stopped on ${masters.join(', ')}`,
     open: step('swap/stop', `Stop ${serviceDisplayName} on ${masters.join(', ')}`, {
-      do: 'stop-for-swap',
+      type: 'stop-for-swap',
       what,
       masters,
       backAfter: autoStartAfterSeconds,
     }),
     parts: [
-      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: autoStartAfterSeconds }),
+      step('swap/data', 'Switch to the new data', {
+        type: 'swap-data',
+        what,
+        masters,
+        backAfter: autoStartAfterSeconds,
+      }),
     ],
-    close: step('swap/start', `Start ${serviceDisplayName}`, { do: 'start-after-swap', what, masters }),
+    close: step('swap/start', `Start ${serviceDisplayName}`, { type: 'start-after-swap', what, masters }),
   }
 }
 
@@ -156,7 +161,7 @@ export const readyForSwapGate = (
   { masters, version, minKib, timeouts }: ReplaceMasterDataOptions,
   gateTitle = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
 ): Gate<Check> =>
-  gate('ready', gateTitle, { ask: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
+  gate('ready', gateTitle, { type: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
 
 export const servicesCanStartGate = (
   what: RestoredDataKind,
@@ -165,7 +170,7 @@ export const servicesCanStartGate = (
   gate(
     'can-start',
     'The services that run can start again',
-    { ask: 'services-can-start', what, masters },
+    { type: 'services-can-start', what, masters },
     { ...timeouts.cluster, steady: 0 },
   )
 
@@ -178,7 +183,7 @@ export const emptyTrialStage = (memberNames: readonly NodeName[]): Stage<Action,
     gate(
       'trial',
       'Each server that serves would start again',
-      { ask: 'members-can-start', members: memberNames.map(node => ({ node })), isForRestore: true },
+      { type: 'members-can-start', members: memberNames.map(node => ({ node })), isForRestore: true },
       trialTiming,
     ),
   ])
@@ -188,7 +193,7 @@ export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'v
 }
 
 export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
-  step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node })
+  step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { type: 'give-zookeeper-unit', node })
 
 /** The members may differ from those in the backup. */
 export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
@@ -201,7 +206,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         gate(
           'ready',
           'Every member is reachable, can be stopped and started, and has enough disk space',
-          { ask: 'members-ready', members: memberNames, room: minKib },
+          { type: 'members-ready', members: memberNames, room: minKib },
           timeouts.cluster,
         ),
       ]),

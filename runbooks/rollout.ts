@@ -36,7 +36,7 @@ export function rollout(
   const orderedLanes = rules.zones?.flatMap(({ name }) => lanesByZone.get(name) ?? []) ?? lanes
   const lanesWithHooks = orderedLanes.map(({ node, parts }) => {
     const hookStep = (hook: 'beforeNode' | 'afterNode'): Step<Action> => ({
-      ...step(hook, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
+      ...step(hook, `Run hooks.${hook} for ${node}`, { type: 'run-hook', node, hook }),
       isHook: true,
     })
     const gates = parts.filter(part => part.kind === 'gate')
@@ -59,7 +59,7 @@ export function rollout(
 export const checkHookGates = ({ hooks }: RolloutSettings, timing: GateTiming): readonly Gate<Check>[] =>
   hooks?.check === undefined
     ? []
-    : [gate('hooks.check', 'hooks.check passes', { ask: 'hook-passes' }, { ...timing, steady: 0 })]
+    : [gate('hooks.check', 'hooks.check passes', { type: 'hook-passes' }, { ...timing, steady: 0 })]
 
 /**
  * Gives a plan the notes and fields for its settings. It adds no step and no gate.

@@ -45,7 +45,7 @@ function buildPlan(
         'backup',
         stageTitle,
         backups.map(({ backup, manifest, impact }) =>
-          step(backup, `${verb} ${backup}`, { do: act, store, backup, manifest, ...(impact && { impact }) }),
+          step(backup, `${verb} ${backup}`, { type: act, store, backup, manifest, ...(impact && { impact }) }),
         ),
       ),
     ),

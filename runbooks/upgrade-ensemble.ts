@@ -62,7 +62,7 @@ export function buildEnsembleUpgradePlan(
   const { to, members, allMembers, timeouts } = options
   const unpackArchiveSteps = members.flatMap(({ node, installMethod }) =>
     'archive' in installMethod
-      ? [{ node, nodeStep: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...installMethod }) }]
+      ? [{ node, nodeStep: step('stage', `Prepare ${node}`, { type: 'stage-archive', node, ...installMethod }) }]
       : [],
   )
   return describeRollout(
@@ -107,7 +107,7 @@ const upgradeLastsGate = ({ allMembers, to, timeouts }: EnsembleUpgradeOptions, 
   gate(
     'lasts',
     `Members with ${to} would start with it again`,
-    { ask: 'upgrade-lasts', members: allMembers, version: to, ...(onlyReports && { onlyReports }) },
+    { type: 'upgrade-lasts', members: allMembers, version: to, ...(onlyReports && { onlyReports }) },
     { ...timeouts.cluster, steady: 0 },
   )
 
@@ -156,7 +156,7 @@ function preflightGates(
     gate(
       'can-upgrade',
       `Settings and folders fit ${to}`,
-      { ask: 'members-can-upgrade', to, members: membersToUpgrade },
+      { type: 'members-can-upgrade', to, members: membersToUpgrade },
       gateTiming,
     ),
   ]
@@ -181,13 +181,18 @@ function upgradeWork(
   options: EnsembleUpgradeOptions,
 ): MemberWork {
   const { to, timeouts } = options
-  const settingsStep = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines: zooCfgLines, logback })
+  const settingsStep = step('settings', `Configure ${node}`, {
+    type: 'add-settings',
+    node,
+    lines: zooCfgLines,
+    logback,
+  })
   const upgradeAction: Action =
     'programs' in installMethod
-      ? { do: 'switch-programs', node, programs: installMethod.programs }
-      : { do: 'run-install-command', node, from: fromVersion, to, ...installMethod }
+      ? { type: 'switch-programs', node, programs: installMethod.programs }
+      : { type: 'run-install-command', node, from: fromVersion, to, ...installMethod }
   const dropTrustSettingSteps = [
-    gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, timeouts.cluster),
+    gate('has-snapshot', `${node} has written a snapshot`, { type: 'member-has-snapshot', node }, timeouts.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
   return {
@@ -202,13 +207,17 @@ function upgradeWork(
 }
 
 const removeSettingsStep = (memberName: NodeName, zooCfgLines: readonly string[]): Step<Action> =>
-  step('remove-settings', `Reconfigure ${memberName}`, { do: 'remove-settings', node: memberName, lines: zooCfgLines })
+  step('remove-settings', `Reconfigure ${memberName}`, {
+    type: 'remove-settings',
+    node: memberName,
+    lines: zooCfgLines,
+  })
 
 export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, storeLocation: string): DcosPlan {
   const rehearsalSteps = options.members.map(({ node, installMethod }) => ({
     node,
     nodeStep: step('rehearse', `Rehearse ${node}`, {
-      do: 'rehearse-member',
+      type: 'rehearse-member',
       node,
       ...('archive' in installMethod && { staging: installMethod }),
     }),
@@ -258,12 +267,12 @@ export function buildEnsembleRollbackPlan(
       gate(
         'reads-data',
         `${node} has only data that ${version} can read`,
-        { ask: 'version-reads-data', node, version },
+        { type: 'version-reads-data', node, version },
         timeouts.cluster,
       ),
     )
     const rollbackStep = step('roll-back', `Roll back ${node}`, {
-      do: 'switch-programs',
+      type: 'switch-programs',
       node,
       programs,
     })

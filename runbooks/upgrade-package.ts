@@ -42,9 +42,9 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
   const { frameworkId, apps } = facts.marathon
   const baseline = { frameworkId, agents: [], apps: apps.filter(candidate => candidate.id !== id) }
   const buildHealthyGate = (timing: GateTiming) =>
-    gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
+    gate('healthy', `${id} is healthy`, { type: 'apps-settled', apps: [id], pods: [] }, timing)
   const buildPlansCompleteGate = (timing: GateTiming) =>
-    gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, timing)
+    gate('plans', `${id} has deployed all its tasks`, { type: 'plans-complete', app: id }, timing)
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${oldPackageVersion} to ${version}`,
@@ -68,7 +68,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
         gate(
           'one-version',
           'All masters run the same version',
-          { ask: 'one-version', nodes: masterNames },
+          { type: 'one-version', nodes: masterNames },
           timeouts.cluster,
         ),
         ...(hasPlans.before ? [buildPlansCompleteGate(timeouts.cluster)] : []),
@@ -78,7 +78,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
       // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
-          do: 'put-app',
+          type: 'put-app',
           kind: 'app',
           id,
           source,
@@ -87,7 +87,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
         }),
         ...(hasPlans.after ? [buildPlansCompleteGate({ ...timeouts.agent, within: options.timeoutSeconds })] : []),
         buildHealthyGate(timeouts.agent),
-        gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, timeouts.agent),
+        gate('as-before', 'Other apps are as healthy as before', { type: 'as-before', baseline }, timeouts.agent),
       ]),
     ),
   }

@@ -13,7 +13,7 @@ export const keepVolumesParts = (
 ): readonly (Step<Action> | Gate<Check>)[] => [
   ...(guard?.deactivate ?? []).map(({ node, id }) =>
     step(`deactivate-${node}`, `Deactivate ${node}, to keep its volumes`, {
-      do: 'deactivate-agent',
+      type: 'deactivate-agent',
       node,
       id,
       keepsVolumes: true,

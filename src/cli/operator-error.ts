@@ -39,7 +39,7 @@ export function toUserFacingError(thrownValue: unknown): Error {
   }
   if (error instanceof DcosctlError) return error
   if (error instanceof StoreError)
-    return buildRefusal(`${errorMessage(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
+    return buildRefusal(`${errorMessage(error)}.`, ...(error.suggestion === undefined ? [] : [error.suggestion]))
   if (error instanceof WrongIdentityError) {
     return new DcosctlError('USAGE', {
       what: "The backup is intact, but the key in the --age-identity file can't open it.",
@@ -51,7 +51,8 @@ export function toUserFacingError(thrownValue: unknown): Error {
       cause: error,
     })
   }
-  if (error instanceof ZookeeperAnswerError) return buildRefusal(`${capitalize(errorMessage(error))}.`, error.remedy)
+  if (error instanceof ZookeeperAnswerError)
+    return buildRefusal(`${capitalize(errorMessage(error))}.`, error.suggestion)
   if (
     [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, ZookeeperNotServingError].some(
       zookeeperErrorClass => error instanceof zookeeperErrorClass,

@@ -177,8 +177,8 @@ async function withStopMessages(driver: RunDriver, executeRun: () => Promise<Run
 function assertRunnablePlan(plan: Plan, { performers, checkers }: EnginePorts): void {
   const unknown = new Set<string>()
   visitPlan(plan, {
-    step: ({ action }) => Object.hasOwn(performers, action.do) || unknown.add(`action ${action.do}`),
-    gate: ({ check }) => Object.hasOwn(checkers, check.ask) || unknown.add(`check ${check.ask}`),
+    step: ({ action }) => Object.hasOwn(performers, action.type) || unknown.add(`action ${action.type}`),
+    gate: ({ check }) => Object.hasOwn(checkers, check.type) || unknown.add(`check ${check.type}`),
   })
   if (unknown.size > 0)
     throw new RunRefusedError(`This version of dcosctl does not know parts of the plan: ${[...unknown].join(', ')}.`, [

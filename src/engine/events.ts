@@ -21,7 +21,7 @@ const part = text
  * The schema of a journaled plan. Actions and checks keep all their fields, and are validated before they are carried
  * out.
  */
-const plan: z.ZodType<Plan> = createPlanSchema(z.looseObject({ do: text }), z.looseObject({ ask: text }))
+const plan: z.ZodType<Plan> = createPlanSchema(z.looseObject({ type: text }), z.looseObject({ type: text }))
 
 const driver = z.object({
   user: text,
@@ -50,7 +50,7 @@ const stop = z.object({
   /** The cause of the stop, in one or two sentences. */
   reason: text,
   /** A suggested fix, if the check or action has one. */
-  remedy: storedSuggestionSchema.exactOptional(),
+  suggestion: storedSuggestionSchema.exactOptional(),
   /** Set if a step in doubt can repair its partial work (`run resolve PART --as repair`). */
   canRepair: z.literal(true).exactOptional(),
   /** Suggested commands, set if the step has not failed, but it or another step is still running on its node. */
@@ -63,7 +63,7 @@ export type RunStopReason = Immutable<z.infer<typeof stop>>
 /** A node that was not in the plan, and so lacks the change that the run made on all others. */
 const nodeBehind = z.object({
   node,
-  saw: text,
+  observed: text,
   /** The node's id, if the cluster has lost contact with it. */
   lostId: text.exactOptional(),
 })
@@ -97,7 +97,7 @@ export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('gate-passed'), part, verdict: checkVerdictSchema }),
   /** What a gate has seen, for later ones. It is never displayed. */
   z.object({ event: z.literal('remembered'), changes: memoryChangesSchema }),
-  z.object({ event: z.literal('lane-started'), rolling: part, node, because: text }),
+  z.object({ event: z.literal('lane-started'), rolling: part, node, reason: text }),
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
   z.object({ event: z.literal('soaked'), rolling: part }),
@@ -127,7 +127,7 @@ export function mapSuggestions(event: unknown, convert: (suggestion: unknown) =>
     isObject(fields)
       ? {
           ...fields,
-          ...(fields.remedy !== undefined && { remedy: convert(fields.remedy) }),
+          ...(fields.suggestion !== undefined && { suggestion: convert(fields.suggestion) }),
           ...(Array.isArray(fields.stillRuns) && { stillRuns: fields.stillRuns.map(convert) }),
         }
       : fields

@@ -15,7 +15,7 @@ import { getPartOrThrow, type RunState } from './state.ts'
 const noAnswerPrefix = 'the check failed to run: '
 
 /** While a service starts, its silence is no failure, so the screen gives only the reason. */
-export const describeFinding = ({ saw }: CheckVerdict): string => saw.replace(noAnswerPrefix, '')
+export const describeFinding = ({ observed }: CheckVerdict): string => observed.replace(noAnswerPrefix, '')
 
 interface GatePoll {
   readonly gate: Gate
@@ -91,10 +91,10 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const course = poll.trackFlaps(poll.differences, answeredAtMs, countdown.isOver())
   const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
   const isOnlyWarning = (answer.onlyWarns || (answer.mayFlap && course === 'flapping')) && countdown.isOver()
-  const verdict: CheckVerdict = isOnlyWarning ? { ...fields, well: true, warning: answer.saw } : answer
-  const isFine = verdict.well || isAccepted(gate, verdict, driver.state)
+  const verdict: CheckVerdict = isOnlyWarning ? { ...fields, passed: true, warning: answer.observed } : answer
+  const isFine = verdict.passed || isAccepted(gate, verdict, driver.state)
   // A gate that has passed is still polled, and may find something new to say.
-  const hasNews = verdict.well && (verdict.differences || (verdict.warning && verdict.warning !== poll.warning))
+  const hasNews = verdict.passed && (verdict.differences || (verdict.warning && verdict.warning !== poll.warning))
   if (isFine && poll.hasPassed && !hasNews) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
@@ -110,7 +110,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
     return undefined
   }
   // An override covers what the journal has, and `saw` may name only the first few.
-  const observed = JSON.stringify([verdict.saw, verdict.differences])
+  const observed = JSON.stringify([verdict.observed, verdict.differences])
   if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = observed
   // An election at the last poll is no reason to pause.
@@ -135,24 +135,28 @@ async function runCheck<C extends CheckData>(
   countdown: PollCountdown,
 ): Promise<CheckVerdict | undefined> {
   const { ports, state } = driver
-  const checkType: C['ask'] = check.ask
+  const checkType: C['type'] = check.type
   const checker: GateChecker<C, unknown> = ports.checkers[checkType]
   try {
     const runInfo = getRunInfo(driver)
     const result = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
     if (result === undefined) return undefined
-    const { saw, remedy } = result.value
-    return { ...result.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
+    const { observed, suggestion } = result.value
+    return {
+      ...result.value,
+      observed: truncateMessage(observed),
+      ...(suggestion && { suggestion: fillInGateId(suggestion, id) }),
+    }
   } catch (error) {
     const errorSuggestion = findErrorSuggestion(error)
     const observedText = `${noAnswerPrefix}${errorMessage(error)}`
     return {
-      well: false,
+      passed: false,
       unknown: true,
-      saw: observedText,
-      wanted: 'an answer',
+      observed: observedText,
+      expected: 'an answer',
       ...(error instanceof NoAnswerError && atThisGate(['no answer in time'])),
-      ...(errorSuggestion && { remedy: errorSuggestion }),
+      ...(errorSuggestion && { suggestion: errorSuggestion }),
     }
   }
 }
@@ -164,8 +168,8 @@ function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
 }
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, verdict: CheckVerdict): RunStopReason {
-  const { saw, wanted, remedy, isFinal } = verdict
+  const { observed, expected, suggestion, isFinal } = verdict
   const timeLimitSuffix = patience.within === 0 || isFinal ? '' : ` within ${formatDuration(patience.within)}`
-  const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${saw} (expected: ${wanted})`
-  return { part: id, why: 'gate', reason: gateFailureText, ...(remedy === undefined ? {} : { remedy }) }
+  const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${observed} (expected: ${expected})`
+  return { part: id, why: 'gate', reason: gateFailureText, ...(suggestion === undefined ? {} : { suggestion }) }
 }

@@ -46,7 +46,7 @@ export async function runLane(
   const leaves = (partId: PartId): RunStopReason | undefined =>
     isNodeDropped(driver, node) ? { part: partId, why: 'step', reason: `${node} has left the run` } : undefined
   try {
-    if (whyNow !== undefined) await driver.record({ event: 'lane-started', rolling: rollingId, node, because: whyNow })
+    if (whyNow !== undefined) await driver.record({ event: 'lane-started', rolling: rollingId, node, reason: whyNow })
     const halted = (partId: PartId) => driver.halted(partId) ?? leaves(partId)
     const laneDriver = { ...driver, admit, halted, isOnlyChecked: () => isOnlyChecked(driver, lane) }
     const stop = await runPartsInOrder(laneDriver, parts)

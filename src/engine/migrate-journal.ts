@@ -4,11 +4,15 @@ import { isObject } from '../base/same-json.ts'
 import { type MemoryChanges, nameFrameworkTask, type WatchedTask } from '../plan/memory.ts'
 import { addRolloutGates, addWatchedApps, isRolloutGateId } from '../plan/migrate/running-plan.ts'
 import { parseSuggestionText } from '../plan/migrate/suggestion.ts'
+import { renameOldFieldsAt } from '../plan/migrate/words.ts'
 import { listSteps, type Plan } from '../plan/types.ts'
 import { mapSuggestions, type RunEvent } from './events.ts'
 
+const pathsWithOldFields = [[], ['verdict'], ['stop'], ['behind']]
+
 /** Gives one event today's fields, before it is validated. */
-export function migrateEvent(event: unknown): unknown {
+export function migrateEvent(stored: unknown): unknown {
+  const event = pathsWithOldFields.reduce(renameOldFieldsAt, stored)
   if (!isObject(event) || (event.event !== 'step-finished' && event.event !== 'brought-back'))
     return mapSuggestions(nameFailedComponents(event), each =>
       typeof each === 'string' ? parseSuggestionText(each) : each,
@@ -19,7 +23,7 @@ export function migrateEvent(event: unknown): unknown {
 }
 
 const failedVerdictSchema = z.looseObject({
-  verdict: z.looseObject({ saw: z.string(), differences: z.array(z.string()) }),
+  verdict: z.looseObject({ observed: z.string(), differences: z.array(z.string()) }),
 })
 
 /** Up to 0.10.0, DC/OS' check of components was one failure, and only the verdict's text named the components. */
@@ -27,8 +31,8 @@ function nameFailedComponents(event: unknown): unknown {
   const stored = failedVerdictSchema.safeParse(event).data
   if (!stored) return event
 
-  const { saw, differences } = stored.verdict
-  const named = [...saw.matchAll(/\bcomponent (.+?) has health status \d/g)].map(([, name]) => name)
+  const { observed, differences } = stored.verdict
+  const named = [...observed.matchAll(/\bcomponent (.+?) has health status \d/g)].map(([, name]) => name)
   const components = named.length > 0 ? [...new Set(named)] : ['no list of components']
   const split = differences.flatMap(name =>
     /^DC\/OS' checks of \S+: components_\w+$/.test(name) ? components.map(each => `${name} (${each})`) : name,

@@ -44,7 +44,7 @@ export async function chooseNextLane(
       sleepAbortController.abort()
       return { thinkAgain: true }
     }
-    const remedyField = choice.remedy !== undefined && { remedy: choice.remedy }
+    const remedyField = choice.suggestion !== undefined && { suggestion: choice.suggestion }
     if (waitLimit.isOver())
       return { stop: { part: rolling.id, why: 'gate', reason: describeNoChoice(rolling, choice.wait), ...remedyField } }
     await waitLimit.wait()
@@ -110,8 +110,8 @@ function hasVerified({ plan, gates: gateStates }: RunState, checkType: string): 
   const wasHealthyPerGate: boolean[] = []
   visitPlan(plan, {
     gate({ id, check }) {
-      const gateState = check.ask === checkType ? gateStates.get(id) : undefined
-      if (gateState?.is === 'passed') wasHealthyPerGate.push(gateState.verdict?.well === true)
+      const gateState = check.type === checkType ? gateStates.get(id) : undefined
+      if (gateState?.is === 'passed') wasHealthyPerGate.push(gateState.verdict?.passed === true)
     },
   })
   return wasHealthyPerGate.length > 0 && !wasHealthyPerGate.includes(false)

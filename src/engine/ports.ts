@@ -70,7 +70,7 @@ export interface EngineActionHandler<A extends ActionData, W, R = string> {
   perform(action: A, ctx: W, stepContext: StepContext): Promise<R>
 }
 export type ActionHandlerMap<A extends ActionData, W> = {
-  readonly [D in A['do']]: EngineActionHandler<Extract<A, { do: D }>, W, string | StepResult>
+  readonly [D in A['type']]: EngineActionHandler<Extract<A, { type: D }>, W, string | StepResult>
 }
 
 /** Nodes that a run skips: those that are gone for good, and those that an operator has put on hold. */
@@ -91,11 +91,11 @@ export type GateChecker<C extends CheckData, W> = {
   ask(checkParams: C, ctx: W, abortSignal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>
 }['ask']
 export type GateCheckerMap<C extends CheckData, W> = {
-  readonly [K in C['ask']]: GateChecker<Extract<C, { ask: K }>, W>
+  readonly [K in C['type']]: GateChecker<Extract<C, { type: K }>, W>
 }
 
 export type NextLaneChoice =
-  { readonly start: NodeName; readonly reason: string } | { readonly wait: string; readonly remedy?: Suggestion }
+  { readonly start: NodeName; readonly reason: string } | { readonly wait: string; readonly suggestion?: Suggestion }
 
 /** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
 export interface LaneOverview {

@@ -41,17 +41,17 @@ type DuringState = 'shut' | 'open' | 'finished'
 
 export type LaneState =
   | { readonly is: 'waiting' }
-  | { readonly is: 'under-way'; readonly because: string }
-  | { readonly is: 'finished'; readonly because: string }
-  | { readonly is: 'stopped'; readonly because: string; readonly stop: RunStopReason }
+  | { readonly is: 'under-way'; readonly reason: string }
+  | { readonly is: 'finished'; readonly reason: string }
+  | { readonly is: 'stopped'; readonly reason: string; readonly stop: RunStopReason }
   /** The lane's node is gone for good. */
-  | { readonly is: 'dropped'; readonly because: string }
+  | { readonly is: 'dropped'; readonly reason: string }
 
 export interface RollingState {
   readonly lanes: ReadonlyMap<NodeName, LaneState>
   readonly hasSoaked: boolean
   /** The nodes in the order in which they were chosen, each with the reason. */
-  readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
+  readonly choices: readonly { readonly node: NodeName; readonly reason: string }[]
   readonly doneCount: number
   /** The nodes of finished lanes in the order of their end, without those that were idle or done already. */
   readonly changedNodes: readonly NodeName[]
@@ -100,7 +100,7 @@ export interface RunStateTracker {
 
 interface MutableRolling {
   readonly lanes: Map<NodeName, LaneState>
-  readonly choices: { readonly node: NodeName; readonly because: string }[]
+  readonly choices: { readonly node: NodeName; readonly reason: string }[]
   hasSoaked: boolean
   doneCount: number
   readonly changedNodes: NodeName[]
@@ -251,7 +251,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       if (!laneState || laneState.is === 'finished' || laneState.is === 'dropped') continue
       rollingState.lanes.set(node, {
         is: 'dropped',
-        because: maintenanceNodes.has(node) ? 'it is in maintenance' : 'it is gone for good',
+        reason: maintenanceNodes.has(node) ? 'it is in maintenance' : 'it is gone for good',
       })
       rollingState.failures.delete(node)
       rollingState.dropped++
@@ -305,13 +305,13 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       case 'lane-started': {
         const { lanes, choices } = getPartOrThrow(rollings, event.rolling)
-        lanes.set(event.node, { is: 'under-way', because: event.because })
-        choices.push({ node: event.node, because: event.because })
+        lanes.set(event.node, { is: 'under-way', reason: event.reason })
+        choices.push({ node: event.node, reason: event.reason })
         break
       }
       case 'lane-finished': {
         const rollingState = getPartOrThrow(rollings, event.rolling)
-        rollingState.lanes.set(event.node, { is: 'finished', because: reasonOf(rollingState, event.node) })
+        rollingState.lanes.set(event.node, { is: 'finished', reason: reasonOf(rollingState, event.node) })
         rollingState.doneCount++
         rollingState.failures.delete(event.node)
         if (!provesNothing(event.rolling, event.node)) rollingState.changedNodes.push(event.node)
@@ -319,7 +319,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       }
       case 'lane-stopped': {
         const rolling = getPartOrThrow(rollings, event.rolling)
-        rolling.lanes.set(event.node, { is: 'stopped', because: reasonOf(rolling, event.node), stop: event.stop })
+        rolling.lanes.set(event.node, { is: 'stopped', reason: reasonOf(rolling, event.node), stop: event.stop })
         rolling.failures.set(event.node, event.stop)
         doubted(event.stop)
         break
@@ -411,7 +411,7 @@ export function replayRunEvents(events: readonly RunEvent[]): RunState | undefin
 
 function reasonOf(rollingState: MutableRolling, node: NodeName): string {
   const laneState = getPartOrThrow(rollingState.lanes, node)
-  return laneState.is === 'waiting' ? '' : laneState.because
+  return laneState.is === 'waiting' ? '' : laneState.reason
 }
 
 export function getPartOrThrow<T>(entryByPartId: ReadonlyMap<PartId, T>, partId: PartId): T {

@@ -32,7 +32,7 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   if ('error' in probeResult) {
     const failureText = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`
     const probeErrorSuggestion = findErrorSuggestion(probeResult.error)
-    return { part, why: 'step', reason: failureText, ...(probeErrorSuggestion && { remedy: probeErrorSuggestion }) }
+    return { part, why: 'step', reason: failureText, ...(probeErrorSuggestion && { suggestion: probeErrorSuggestion }) }
   }
 
   if (probeResult.result === 'absent' && driver.underWay.delete(part)) {
@@ -97,8 +97,13 @@ async function performAndRecord(
       return { part: stepId, why: 'step', reason: error.message, stillRuns: error.suggestions }
     if (error instanceof StepInDoubtError) return toInDoubtStop(stepId, error.message, error)
     await driver.record({ event: 'step-failed', part: stepId, error: errorMessage(error) })
-    const remedy = findErrorSuggestion(error)
-    return { part: stepId, why: 'step', reason: `${title} failed: ${errorMessage(error)}`, ...(remedy && { remedy }) }
+    const suggestion = findErrorSuggestion(error)
+    return {
+      part: stepId,
+      why: 'step',
+      reason: `${title} failed: ${errorMessage(error)}`,
+      ...(suggestion && { suggestion }),
+    }
   } finally {
     driver.activeSteps.delete(stepId)
   }
@@ -137,7 +142,7 @@ function getHandler<A extends ActionData>(
   { ports }: { readonly ports: EnginePorts<A> },
   action: A,
 ): EngineActionHandler<A, unknown, string | StepResult> {
-  const actionType: A['do'] = action.do
+  const actionType: A['type'] = action.type
   return ports.performers[actionType]
 }
 
@@ -153,7 +158,7 @@ function toInDoubtStop(
     part: stepId,
     why: 'in-doubt',
     reason: doubtReason,
-    remedy: `dcosctl run resolve ${stepId} --as ${resolveAsChoices} --reason …`,
+    suggestion: `dcosctl run resolve ${stepId} --as ${resolveAsChoices} --reason …`,
     ...(canRepair && { canRepair }),
   }
 }

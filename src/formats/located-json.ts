@@ -31,14 +31,14 @@ class NotJson extends Error {
 
 /** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
 export function parseJsonWithLocations(text: string): ParsedDocument {
-  if (text.trim() === '') return { problems: [{ line: 1, says: 'it is empty' }] }
+  if (text.trim() === '') return { problems: [{ line: 1, message: 'it is empty' }] }
   const scanner = new Scanner(text)
   try {
     const document = locate(text, JSON.parse(scanner.scanAll()), scanner.positions)
     return { ...document, notStrictJson: describeLeftOut(text, scanner.firstLeftOutOffset) }
   } catch (error) {
     if (!(error instanceof NotJson)) throw error
-    return { problems: [findMarkdownFence(text) ?? { line: lineCounter(text)(error.offset), says: error.message }] }
+    return { problems: [findMarkdownFence(text) ?? { line: lineCounter(text)(error.offset), message: error.message }] }
   }
 }
 
@@ -47,8 +47,8 @@ function describeLeftOut(text: string, offset: number): ParseProblem | undefined
   if (char === undefined) return undefined
 
   const line = lineCounter(text)(offset)
-  if (char === ',') return { line, says: 'a comma before a closing bracket' }
-  return { line, says: char === '/' || char === '#' ? 'a comment' : 'an unusual space' }
+  if (char === ',') return { line, message: 'a comma before a closing bracket' }
+  return { line, message: char === '/' || char === '#' ? 'a comment' : 'an unusual space' }
 }
 
 /** Checks the text and records positions. It leaves the values to JSON.parse, which builds them faster and smaller. */

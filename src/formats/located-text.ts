@@ -27,7 +27,7 @@ export interface DocumentWithSourcePositions {
 
 export interface ParseProblem {
   readonly line: number
-  readonly says: string
+  readonly message: string
 }
 
 export type ParsedDocument = DocumentWithSourcePositions | { readonly problems: readonly ParseProblem[] }
@@ -73,17 +73,17 @@ function explainProblems(text: string, parseProblems: readonly ParseProblem[]): 
 function withLines(yamlText: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
   // The parser would take it for one line, and a file that begins with a comment for empty.
   if (!yamlText.includes('\n') && /\r./.test(yamlText))
-    return { problems: [{ line: 1, says: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
+    return { problems: [{ line: 1, message: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
   const lineCounter = new LineCounter()
   try {
     return parse(lineCounter)
   } catch (error) {
     if (error instanceof InvalidYamlError)
-      return { problems: [{ line: lineCounter.linePos(error.charOffset).line, says: error.message }] }
-    if (error instanceof RangeError) return { problems: [{ line: 1, says: nestedTooDeeplyMessage }] }
+      return { problems: [{ line: lineCounter.linePos(error.charOffset).line, message: error.message }] }
+    if (error instanceof RangeError) return { problems: [{ line: 1, message: nestedTooDeeplyMessage }] }
     if (!(error instanceof ReferenceError)) throw error
     // With aliases of aliases, a few lines can expand to billions of values.
-    return { problems: [{ line: 1, says: tooManyAliasesMessage }] }
+    return { problems: [{ line: 1, message: tooManyAliasesMessage }] }
   }
 }
 
@@ -130,12 +130,12 @@ function mistakesIn(yamlDocument: Document, lineCounter: LineCounter): readonly 
   return [
     ...(tabErrors.length > 0 ? tabErrors : yamlDocument.errors).map(({ pos: errorRange, code, message }) => ({
       line: lineCounter.linePos(errorRange[0]).line,
-      says: ownWords[code] ?? message.replace(/(?<=\w): .*/s, ''),
+      message: ownWords[code] ?? message.replace(/(?<=\w): .*/s, ''),
     })),
-    ...droppedTags(yamlDocument).map(offset => ({ line: lineCounter.linePos(offset).line, says: tagMessage })),
+    ...droppedTags(yamlDocument).map(offset => ({ line: lineCounter.linePos(offset).line, message: tagMessage })),
     ...keysGivenTwice(yamlDocument).map(({ offset, name }) => ({
       line: lineCounter.linePos(offset).line,
-      says: `${JSON.stringify(name)} is there twice`,
+      message: `${JSON.stringify(name)} is there twice`,
     })),
   ]
 }

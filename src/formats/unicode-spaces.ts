@@ -4,7 +4,7 @@ const oddSpace = /[\u00a0\u2000-\u200b\u202f\u2060\u3000]/
 const quotedOrComment = /"[^"]*"|'[^']*'|(?:^| )#.*/g
 
 /** Finds such spaces in YAML or JSON that failed to parse. They are harmless in quotes and comments. */
-function oddSpaces(yamlOrJsonText: string): readonly { readonly line: number; readonly says: string }[] {
+function oddSpaces(yamlOrJsonText: string): readonly { readonly line: number; readonly message: string }[] {
   if (!oddSpace.test(yamlOrJsonText)) return []
   return yamlOrJsonText.split('\n').flatMap((rawLine, lineIndex) => {
     const spaceMatch = oddSpace.exec(rawLine.replaceAll(quotedOrComment, ignoredText => ' '.repeat(ignoredText.length)))
@@ -16,7 +16,7 @@ function oddSpaces(yamlOrJsonText: string): readonly { readonly line: number; re
     return [
       {
         line: lineIndex + 1,
-        says: `there is a ${spaceKindName} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
+        message: `there is a ${spaceKindName} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
       },
     ]
   })

@@ -10,5 +10,5 @@ export async function describeLossInOldFiles(ctx: ClusterContext): Promise<strin
     return "dcosctl can't read the backups, so it can't tell whether znodes were lost lately. If so, the old files may hold them."
   if (!loss) return undefined
 
-  return `${loss.says}. The old files may hold the lost znodes: copy them elsewhere first, unless a backup has those.`
+  return `${loss.message}. The old files may hold the lost znodes: copy them elsewhere first, unless a backup has those.`
 }

@@ -44,9 +44,9 @@ export const countZookeeperQuorum = (modes: readonly QueryResult<string>[]): Quo
   )
 
 export function getMesosMasterState(masterHealth: MasterHealth, masterCount: number): MesosMasterState {
-  const { standing, recovered } = masterHealth
-  if (standing === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
-  return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
+  const { state, recovered } = masterHealth
+  if (state === 'leading' && hasLostReplicatedLogQuorum(masterHealth, masterCount)) return 'leading-without-quorum'
+  return recovered || state === 'elected-not-recovered' ? state : `${state}-not-recovered`
 }
 
 export const countMesosQuorum = (states: readonly QueryResult<MesosMasterState>[]): Quorum =>

@@ -19,7 +19,7 @@ import type { DiagnosedCause } from './status/cluster-status.ts'
 
 export const volumesCauseId = 'volumes-unknown'
 
-type VolumeCause = Pick<DiagnosedCause, 'says' | 'next'>
+type VolumeCause = Pick<DiagnosedCause, 'message' | 'next'>
 
 export interface VolumeProblems {
   readonly volumeCount: number
@@ -81,7 +81,7 @@ export async function findVolumeProblems(ctx: ClusterContext): Promise<VolumePro
       ([situation, volumes]) => describeUnknown(volumes, restores, toUndo)[situation],
     ),
     waiting.length > 0 && {
-      says: `Instances of ${listServices(waiting)} wait for a persistent volume that no agent has.`,
+      message: `Instances of ${listServices(waiting)} wait for a persistent volume that no agent has.`,
       next: uniqueSuggestions(lost.map(instance => suggestEmptyStart(instance, ctx))).slice(0, 3),
     },
   )
@@ -139,7 +139,7 @@ function describeUnknown(
   const undo = toUndo ? [suggest`or undo the whole restore:  dcosctl run rollback ${toUndo}`] : []
   return {
     kept: {
-      says: `The scheduler does not know the ${subject}, after a restore or a deletion. ${onActivation}`,
+      message: `The scheduler does not know the ${subject}, after a restore or a deletion. ${onActivation}`,
       next: [
         ...waysToKeep,
         suggest`afterwards, let them start:  dcosctl node activate ${nodes}`,
@@ -148,7 +148,7 @@ function describeUnknown(
       ],
     },
     offered: {
-      says: `The scheduler does not know the ${subject}. It destroys them when it next starts something in their role.`,
+      message: `The scheduler does not know the ${subject}. It destroys them when it next starts something in their role.`,
       next: [
         suggest`if you need the data, end the tasks there and stop the offers:  dcosctl node drain ${nodes}`,
         ...waysToKeep,
@@ -156,7 +156,7 @@ function describeUnknown(
       ],
     },
     orphaned: {
-      says: `No scheduler has the ${subject}. They stay reserved.`,
+      message: `No scheduler has the ${subject}. They stay reserved.`,
       next: [...waysToKeep, ...undo, suggest`see what is reserved, and how to free it:  dcosctl frameworks list`],
     },
   }

@@ -13,7 +13,7 @@ import { restoreActionSchemas } from './actions/restore.ts'
 import { upgradeActionSchemas } from './actions/upgrade.ts'
 import type { Immutable } from './types.ts'
 
-export const actionSchema = z.discriminatedUnion('do', [
+export const actionSchema = z.discriminatedUnion('type', [
   ...memberActionSchemas,
   ...membershipActionSchemas,
   ...maintenanceActionSchemas,
@@ -25,17 +25,17 @@ export const actionSchema = z.discriminatedUnion('do', [
   ...recoveryActionSchemas,
 ])
 export type Action = Immutable<z.infer<typeof actionSchema>>
-export type ActionOf<D extends Action['do']> = Extract<Action, { do: D }>
+export type ActionOf<D extends Action['type']> = Extract<Action, { type: D }>
 
 export type ZookeeperImageAction = ActionOf<'lay-zookeeper-image' | 'lay-kept-zookeeper'>
 
 const traitsByName: ReadonlyMap<string, ActionTraits<never>> = new Map(
-  actionSchema.options.map(({ shape, traits }) => [shape.do.value, traits]),
+  actionSchema.options.map(({ shape, traits }) => [shape.type.value, traits]),
 )
 
 export const getActionTraits = (name: string): ActionTraits<Action> => traitsByName.get(name) ?? {}
 
 export const describeAction = (action: Action, isVerbose: boolean): readonly string[] =>
-  (getActionTraits(action.do).describe?.(action) ?? []).flatMap(line =>
+  (getActionTraits(action.type).describe?.(action) ?? []).flatMap(line =>
     typeof line === 'string' ? line : isVerbose ? line.verboseText : [],
   )

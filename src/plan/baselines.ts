@@ -5,7 +5,7 @@ import { listTopLevelParts } from './types.ts'
 
 export const listBaselines = (plan: DcosPlan): readonly ClusterBaseline[] =>
   listTopLevelParts(plan).flatMap(part =>
-    part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : [],
+    part.kind === 'gate' && part.check.type === 'as-before' ? [part.check.baseline] : [],
   )
 
 /** Returns the agents that the plan works on, and those that its gates only wait for. */

@@ -40,7 +40,7 @@ function withoutLoneFinalBackup(plan: DcosPlan, other: DcosPlan): DcosPlan {
 }
 
 /** These change nothing in the cluster. */
-const backupsAndTrials: ReadonlySet<Action['do']> = new Set([
+const backupsAndTrials: ReadonlySet<Action['type']> = new Set([
   'take-backup',
   'take-second-backup',
   'back-up-before-restore',
@@ -58,16 +58,16 @@ function listPartsToCompare(savedPlan: DcosPlan, freshPlan: DcosPlan): readonly 
   const parts = listTopLevelParts(freshPlan)
   if (savedPlan.release === freshPlan.release) return parts
   const savedIds = new Set(listTopLevelParts(savedPlan).map(({ id }) => id))
-  const savedActions = new Set(listActions(savedPlan).map(action => action.do))
+  const savedActions = new Set(listActions(savedPlan).map(action => action.type))
   const isAdded = (part: Step<Action> | Gate<Check>) =>
-    part.kind === 'gate' || (backupsAndTrials.has(part.action.do) && !savedActions.has(part.action.do))
+    part.kind === 'gate' || (backupsAndTrials.has(part.action.type) && !savedActions.has(part.action.type))
   return parts.filter(part => part.kind === 'gate' || savedIds.has(part.id) || !flattenPart(part).every(isAdded))
 }
 
 /** Up to 0.9.0, a drain ended all tasks at once. To move some of them first stays within that. */
 function withoutNewMoves(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
   const isMove = (part: DcosPart): boolean =>
-    part.kind === 'step' && (part.action.do === 'move-instances' || part.action.do === 'reopen-agent')
+    part.kind === 'step' && (part.action.type === 'move-instances' || part.action.type === 'reopen-agent')
   if (listSteps(savedPlan).some(isMove)) return freshPlan
   const strip = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] =>
     flattenPart(part).some(isMove) ? flattenPart(part).filter(inner => !isMove(inner)) : [part]
@@ -122,7 +122,7 @@ function sequenceDifferences(
   const savedSequence = sequenceOf(savedParts)
   const freshSeq = sequenceOf(freshParts)
   const listIdsAndActions = ({ work }: Sequence) =>
-    work.map(({ id, ...workItem }) => ({ id, ...('action' in workItem && { do: workItem.action.do }) }))
+    work.map(({ id, ...workItem }) => ({ id, ...('action' in workItem && { type: workItem.action.type }) }))
   if (savedSequence.work.length !== freshSeq.work.length) {
     const stepDiffs = listDifferences(`${label}: steps`, listIdsAndActions(savedSequence), listIdsAndActions(freshSeq))
     return stepDiffs.length > 0
@@ -145,7 +145,7 @@ function workDifferences(
       return [`${savedItem.id} writes the backup's bytes in the plan, and would adjust them for an application now`]
     // Each write moves the zxid that the server must come back with.
     const { action } = savedItem
-    const zxid = action.do === 'stop-empty-server' && { zxid: action.zxid }
+    const zxid = action.type === 'stop-empty-server' && { zxid: action.zxid }
     return differences(savedItem.id, action, { ...fresh.action, ...zxid })
   }
   if (fresh && 'rolling' in savedItem && 'rolling' in fresh) return rollingDifferences(savedItem.rolling, fresh.rolling)
@@ -154,7 +154,7 @@ function workDifferences(
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: readonly Gate<Check>[]): readonly string[] {
-  const newGatesWithSameCheck = newGates.filter(newGate => newGate.check.ask === check.ask)
+  const newGatesWithSameCheck = newGates.filter(newGate => newGate.check.type === check.type)
   if (newGatesWithSameCheck.length === 0)
     return getCheckTraits(check).followsTasks ? [] : [`${id} is in the plan, and would not be asked there now`]
   return noOverride === undefined || newGatesWithSameCheck.some(newGate => newGate.noOverride !== undefined)
@@ -187,7 +187,7 @@ function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly 
 }
 
 /** Not compared. `limitZnodeDeletionsToSavedPlan` handles the first two, and the others change nothing. */
-const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'upTo', 'absent', 'bytes', 'says', 'keptZxid'])
+const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'upTo', 'absent', 'bytes', 'message', 'keptZxid'])
 
 const labelField = (label: string, key: string): string =>
   `${label}: ${key.replaceAll(/[A-Z]/g, capital => ` ${capital.toLowerCase()}`)}`
@@ -304,11 +304,11 @@ export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: D
     const savedZxid = savedZxidByPartId.get(part.id)
     const freshZxid = limitOf(part)
     if (savedZxid === undefined || freshZxid === undefined || BigInt(savedZxid) >= BigInt(freshZxid)) return part
-    if (part.kind === 'step' && part.action.do === 'restore-subtree')
+    if (part.kind === 'step' && part.action.type === 'restore-subtree')
       return { ...part, action: { ...part.action, removesUpTo: savedZxid } }
-    if (part.kind === 'step' && part.action.do === 'delete-service-znodes')
+    if (part.kind === 'step' && part.action.type === 'delete-service-znodes')
       return { ...part, action: { ...part.action, upTo: savedZxid } }
-    if (part.kind === 'gate' && part.check.ask === 'subtree-as-backup')
+    if (part.kind === 'gate' && part.check.type === 'subtree-as-backup')
       return { ...part, check: { ...part.check, removesUpTo: savedZxid } }
     return part
   }
@@ -320,8 +320,8 @@ export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: D
 }
 
 function limitOf(anyPart: PlanPart<Action, Check>): string | undefined {
-  if (anyPart.kind === 'step' && anyPart.action.do === 'restore-subtree') return anyPart.action.removesUpTo
-  if (anyPart.kind === 'step' && anyPart.action.do === 'delete-service-znodes') return anyPart.action.upTo
-  if (anyPart.kind === 'gate' && anyPart.check.ask === 'subtree-as-backup') return anyPart.check.removesUpTo
+  if (anyPart.kind === 'step' && anyPart.action.type === 'restore-subtree') return anyPart.action.removesUpTo
+  if (anyPart.kind === 'step' && anyPart.action.type === 'delete-service-znodes') return anyPart.action.upTo
+  if (anyPart.kind === 'gate' && anyPart.check.type === 'subtree-as-backup') return anyPart.check.removesUpTo
   return undefined
 }

@@ -102,7 +102,7 @@ export const listLosses = ({ notes, accepted }: DcosPlan): readonly Loss[] =>
 const listOutages = (plan: DcosPlan): ReadonlySet<string> =>
   new Set(
     listChecks(plan).flatMap(check =>
-      check.ask === 'may-go-down' ? [...(check.named ?? []), ...(check.covered ?? [])] : [],
+      check.type === 'may-go-down' ? [...(check.named ?? []), ...(check.covered ?? [])] : [],
     ),
   )
 
@@ -118,7 +118,7 @@ const getTaskName = (taskId: string): string =>
   taskId.replace(/[._-]*(instance-)?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}.*/, '') || taskId
 
 function summarizeTaskLosses(plan: DcosPlan) {
-  const checks = listChecks(plan).flatMap(check => (check.ask === 'may-go-down' && check.restart) || [])
+  const checks = listChecks(plan).flatMap(check => (check.type === 'may-go-down' && check.restart) || [])
   const tasks = checks.flatMap(({ accepted }) =>
     accepted.flatMap(({ framework, ids }) => ids.map(id => ({ framework, id }))),
   )

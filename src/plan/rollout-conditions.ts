@@ -7,7 +7,7 @@ import type { Gate, GateTiming, NodeName } from './types.ts'
 type MasterCheck = Extract<
   Check,
   {
-    ask:
+    type:
       | 'all-serving'
       | 'zookeeper-quorum'
       | 'one-mesos-leader'
@@ -33,21 +33,21 @@ export function listMasterConditions(
   const serving = except ? others : masters
   const every = except ? 'every other master' : 'every master'
   const conditions: readonly (readonly [id: string, title: string, check: MasterCheck])[] = [
-    ['all-serving', `Exhibitor: ${every} is serving`, { ask: 'all-serving', masters, ...except }],
+    ['all-serving', `Exhibitor: ${every} is serving`, { type: 'all-serving', masters, ...except }],
     [
       'zookeeper-quorum',
       'ZooKeeper: one leader, all others follow',
-      { ask: 'zookeeper-quorum', masters: serving, ...(except && { unreached: [except.except] }) },
+      { type: 'zookeeper-quorum', masters: serving, ...(except && { unreached: [except.except] }) },
     ],
-    ['one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters, ...except }],
-    ['registrar-recovered', 'Mesos: registrar logs recovered', { ask: 'registrar-recovered', masters: serving }],
+    ['one-mesos-leader', 'Mesos: one master leads', { type: 'one-mesos-leader', masters, ...except }],
+    ['registrar-recovered', 'Mesos: registrar logs recovered', { type: 'registrar-recovered', masters: serving }],
     [
       'marathon-connected',
       `Marathon: it runs on ${every}, and can launch tasks`,
-      { ask: 'marathon-connected', masters, ...except },
+      { type: 'marathon-connected', masters, ...except },
     ],
-    ['databases', 'Overlay log, CockroachDB and etcd have all copies', { ask: 'databases-healthy', masters: others }],
-    ['node-checks', `DC/OS' own checks pass on ${every}`, { ask: 'node-checks', masters: others, ...except }],
+    ['databases', 'Overlay log, CockroachDB and etcd have all copies', { type: 'databases-healthy', masters: others }],
+    ['node-checks', `DC/OS' own checks pass on ${every}`, { type: 'node-checks', masters: others, ...except }],
   ]
   return conditions.map(([id, title, check]) => ({ ...gate(id, title, check, timing), check }))
 }

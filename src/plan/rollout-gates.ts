@@ -11,7 +11,7 @@ export const stillHealthyGate = (
     kind: 'gate',
     id,
     title: 'The cluster is still healthy',
-    check: { ask: 'still-healthy', ...nextStop },
+    check: { type: 'still-healthy', ...nextStop },
     patience: { within, every, steady: 0 },
   }) as const
 
@@ -26,5 +26,5 @@ export const healthyBeforeTurnGate = (id: string, node: NodeName, timing: GateTi
   ({
     ...stillHealthyGate(id, timing),
     title: `${node} is healthy beforehand`,
-    check: { ask: 'healthy-before-turn', node },
+    check: { type: 'healthy-before-turn', node },
   }) as const

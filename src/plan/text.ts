@@ -87,7 +87,7 @@ function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonl
   const describeSteps = ({ parts }: Lane<Action, Check>) =>
     parts
       .flatMap(flattenPart)
-      .flatMap(part => (part.kind === 'step' ? [part.action.do, ...describeAction(part.action, true)] : []))
+      .flatMap(part => (part.kind === 'step' ? [part.action.type, ...describeAction(part.action, true)] : []))
       .join('\n')
   return [...Map.groupBy(lanes, describeSteps).values()]
 }

@@ -32,12 +32,12 @@ export type NodeName = string
 
 /** The base type of all actions. `do` selects the action handler. */
 export interface ActionData {
-  readonly do: string
+  readonly type: string
 }
 
 /** The base type of all checks. `ask` selects the code that evaluates the check. */
 export interface CheckData {
-  readonly ask: string
+  readonly type: string
 }
 
 /**
@@ -337,15 +337,15 @@ export const suggestionValueSchema = z.object({
 export const storedSuggestionSchema = suggestionValueSchema.transform(fromSuggestionValue)
 
 const verdictFieldsSchema = z.object({
-  well: z.boolean(),
-  saw: z.string(),
-  wanted: z.string(),
+  passed: z.boolean(),
+  observed: z.string(),
+  expected: z.string(),
   /** Set if the check could not find out. `well` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
   /** What the operator should know although the check has passed, such as what it could not try. */
   warning: z.string().exactOptional(),
   /** A suggested fix, which may contain `gateOverrideCommandTemplate`. */
-  remedy: storedSuggestionSchema.exactOptional(),
+  suggestion: storedSuggestionSchema.exactOptional(),
   /** Apps that have vanished, perhaps without anybody deleting them. */
   deleted: z.array(z.string()).exactOptional(),
   /** The services that served before a restore, and lack instances. The run then ends with an error. */
@@ -375,12 +375,13 @@ type VerdictFields = Immutable<z.infer<typeof verdictFieldsSchema>>
 
 /** Yes, no or unknown. Where a check can do without an answer, it says so with a `warning`. */
 export type CheckVerdict = VerdictFields &
-  ({ readonly well: true; readonly unknown?: never } | { readonly well: false })
+  ({ readonly passed: true; readonly unknown?: never } | { readonly passed: false })
 
 export const checkVerdictSchema = verdictFieldsSchema.transform(
-  ({ unknown, ...fields }): CheckVerdict => (unknown && !fields.well ? { ...fields, well: false, unknown } : fields),
+  ({ unknown, ...fields }): CheckVerdict =>
+    unknown && !fields.passed ? { ...fields, passed: false, unknown } : fields,
 )
 
 /** A check that can fail in only one way at a time needs no names: its finding is the name. */
-export const listDifferences = ({ well, differences, saw }: CheckVerdict): readonly string[] =>
-  differences ?? (well ? [] : [saw])
+export const listDifferences = ({ passed, differences, observed }: CheckVerdict): readonly string[] =>
+  differences ?? (passed ? [] : [observed])

@@ -60,6 +60,6 @@ export type RestoredZnodes = Omit<Immutable<z.infer<typeof restoredZnodesSchema>
 export interface VolumeGuard {
   readonly deactivate: readonly { readonly node: NodeName; readonly id: string }[]
   readonly check:
-    | { readonly ask: 'volumes-kept'; readonly restored: RestoredZnodes; readonly accepted: readonly string[] }
+    | { readonly type: 'volumes-kept'; readonly restored: RestoredZnodes; readonly accepted: readonly string[] }
     | undefined
 }

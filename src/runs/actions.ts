@@ -10,7 +10,7 @@ import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-lim
 import { type Action, getActionTraits } from '../plan/actions.ts'
 import * as code from './action-files.ts'
 
-type AnyHandler = ActionHandler<Action['do'], string | StepResult>
+type AnyHandler = ActionHandler<Action['type'], string | StepResult>
 
 /** Records the facts of an action's nodes before it takes their services down. */
 export const withNodeFactsRecorded = (handler: AnyHandler): AnyHandler => ({

@@ -8,11 +8,11 @@ import { findPreparedScript } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import { listMissingAcceptances } from '../plan/consent.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
-import { askFirstChecks, type Blocker, describeReadiness } from './readiness.ts'
+import { askFirstChecks, describeReadiness, toObstaclesJson } from './readiness.ts'
 
 interface Readiness {
   readonly ready: boolean
-  readonly obstacles: readonly Blocker[]
+  readonly obstacles: ReturnType<typeof toObstaclesJson>
   /** The risks that the upgrade will require with `--accept`. */
   readonly toAccept: readonly string[]
 }
@@ -42,7 +42,7 @@ export async function reportWhetherUpgradeCanStart(
       return {
         warnings: [],
         waits: [],
-        blockers: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
+        blockers: [{ id: 'plan', message: errorMessage(error), suggestion: findErrorSuggestion(error) ?? null }],
         toAccept: [],
       }
     },
@@ -50,7 +50,7 @@ export async function reportWhetherUpgradeCanStart(
   const isReady = obstacles.length === 0
   const next = [
     suggest`find the cause:  dcosctl status`,
-    ...uniqueSuggestions(obstacles.flatMap(({ remedy }) => remedy ?? [])),
+    ...uniqueSuggestions(obstacles.flatMap(({ suggestion }) => suggestion ?? [])),
   ]
   const notReadyText = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
@@ -58,7 +58,7 @@ export async function reportWhetherUpgradeCanStart(
       describeReadiness('the upgrade', { blockers: obstacles, warnings, waits }),
       ...toAccept.map(riskName => suggest`You will have to accept a risk:  --accept ${riskName}`),
     ].join('\n'),
-    json: { ready: isReady, obstacles, toAccept },
+    json: { ready: isReady, obstacles: toObstaclesJson(obstacles), toAccept },
     error: isReady
       ? undefined
       : new DcosctlError('CHECK_FAILED', { what: notReadyText, state: 'Nothing was changed: checks only read.', next }),

@@ -19,9 +19,9 @@ import { isAccepted, listTopLevelSteps } from '../plan/types.ts'
  */
 export function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
   for (const { action } of listTopLevelSteps(plan)) {
-    if (action.do === 'free-disk' && !ctx.file.members)
+    if (action.type === 'free-disk' && !ctx.file.members)
       ctx.addAgents(action.nodes.map(({ node, address }) => ({ name: node, address })))
-    if (action.do === 'install-node') {
+    if (action.type === 'install-node') {
       const { node: installedNodeName, address, role } = action
       if (role !== 'master') ctx.addAgents([{ name: installedNodeName, address }])
       if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(installedNodeName)

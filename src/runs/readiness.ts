@@ -20,9 +20,13 @@ import { warnOfCertificateEndInRun } from './login-certificates.ts'
 
 export interface Blocker {
   readonly id: string
-  readonly says: string
-  readonly remedy: Suggestion | null
+  readonly message: string
+  readonly suggestion: Suggestion | null
 }
+
+/** Returns the blockers with the names that the manual promises. */
+export const toObstaclesJson = (blockers: readonly Blocker[]) =>
+  blockers.map(({ id, message, suggestion }) => ({ id, says: message, suggestion }))
 
 export interface FirstAnswers {
   readonly blockers: readonly Blocker[]
@@ -37,14 +41,14 @@ export interface FirstAnswers {
 /** It is long because, before an upgrade, every node downloads the script. */
 const timeoutMs = 10 * 60_000
 
-type Answer = Omit<CheckVerdict, 'wanted'>
+type Answer = Omit<CheckVerdict, 'expected'>
 type Question = readonly [id: string, title: string, answer: Promise<Answer>]
 
-export const askCheck = <A extends Check['ask']>(
-  check: Extract<Check, { ask: A }>,
+export const askCheck = <A extends Check['type']>(
+  check: Extract<Check, { type: A }>,
   ctx: ClusterContext,
   run?: RunState,
-): Promise<CheckVerdict> => gateChecks[check.ask](check, ctx, AbortSignal.timeout(timeoutMs), false, run)
+): Promise<CheckVerdict> => gateChecks[check.type](check, ctx, AbortSignal.timeout(timeoutMs), false, run)
 
 /** Returns the gates of the first stage that stand before any step. */
 function listFirstGates({ stages }: DcosPlan): readonly Gate<Check>[] {
@@ -63,49 +67,54 @@ async function askLock({ lock }: DcosPlan, ctx: ClusterContext, endsRun: string 
   const isInTheWay =
     holder &&
     (holder.driver !== undefined || (lock.startsWith('changing') && failure === 'pauses' && holder.run !== endsRun))
-  return isInTheWay ? { well: false, saw: describeLockHolder(holder) } : { well: true, saw: '' }
+  return isInTheWay ? { passed: false, observed: describeLockHolder(holder) } : { passed: true, observed: '' }
 }
 
 /** Before an upgrade, it also asks about running steps and the store. Whether that is writable takes a write to know. */
 export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRun?: string): Promise<FirstAnswers> {
   const command = plan.madeFrom?.command
-  const questions = listFirstGates(plan).map(({ check, title }): Question => [check.ask, title, askCheck(check, ctx)])
+  const questions = listFirstGates(plan).map(({ check, title }): Question => [check.type, title, askCheck(check, ctx)])
   if (plan.lock !== 'none') questions.push(['lock', 'No other run holds the lock', askLock(plan, ctx, endsRun)])
   if (command === 'upgrade')
     questions.push([
       'no-running-step',
       'No step of an earlier run still runs',
-      askCheck({ ask: 'no-running-step' }, ctx),
+      askCheck({ type: 'no-running-step' }, ctx),
     ])
   if (command === 'upgrade' || command === 'upgrade-ensemble')
-    questions.push(['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))])
+    questions.push([
+      'store',
+      'The store can be read',
+      findNewestBackup(ctx).then(() => ({ passed: true, observed: '' })),
+    ])
   const toFailure = (error: unknown): Answer => {
-    const remedy = findErrorSuggestion(error)
-    return { well: false, saw: errorMessage(error), ...(remedy && { remedy }) }
+    const suggestion = findErrorSuggestion(error)
+    return { passed: false, observed: errorMessage(error), ...(suggestion && { suggestion }) }
   }
   const answers = await Promise.all(
     questions.map(async ([id, title, answer]) => ({ id, title, ...(await answer.catch(toFailure)) })),
   )
-  const failures = answers.filter(({ well }) => !well)
-  const waits = failures.flatMap(({ title, saw, isRoutine }) => (isRoutine ? `"${title}" finds ${saw}` : []))
+  const failures = answers.filter(({ passed }) => !passed)
+  const waits = failures.flatMap(({ title, observed, isRoutine }) => (isRoutine ? `"${title}" finds ${observed}` : []))
   const blockers = failures
     .filter(({ isRoutine }) => !isRoutine)
-    .map(({ id, title, saw, remedy }) => ({
+    .map(({ id, title, observed, suggestion }) => ({
       id,
-      says: `"${title}" fails: ${saw}`,
+      message: `"${title}" fails: ${observed}`,
       // An override only makes sense during a run.
-      remedy: offersOverride(remedy) ? null : (remedy ?? null),
+      suggestion: offersOverride(suggestion) ? null : (suggestion ?? null),
     }))
   const ways = listWaysOn(plan)
   const openRisks = listMissingAcceptances(plan).map(name => ({
     id: 'risk',
-    says: `The risk ${name} is not accepted.`,
-    remedy: ways[0] ?? null,
+    message: `The risk ${name} is not accepted.`,
+    suggestion: ways[0] ?? null,
   }))
   const lateness = findWindowBlocker(plan, Date.now())
-  const remedy = suggest`give it a later end:  --until TIME`
-  const window = lateness === undefined ? [] : [{ id: 'window', says: `The window is too short: ${lateness}.`, remedy }]
-  const warnings = answers.flatMap(({ well, warning }) => (well && warning) || [])
+  const suggestion = suggest`give it a later end:  --until TIME`
+  const window =
+    lateness === undefined ? [] : [{ id: 'window', message: `The window is too short: ${lateness}.`, suggestion }]
+  const warnings = answers.flatMap(({ passed, warning }) => (passed && warning) || [])
   return {
     blockers: [...blockers, ...openRisks, ...window],
     warnings: [...new Set(warnings), ...warnOfCertificateEndInRun(ctx, plan)],
@@ -120,7 +129,7 @@ export function describeReadiness(subject: string, { blockers, warnings, waits =
     waits.length === 0
       ? [`Yes, ${subject} can start: its first checks pass now.`]
       : [`Yes, ${subject} can start. It first waits for what has just begun:`, ...formatBulletPoints(waits)]
-  const no = [`No, ${subject} can't start now:`, ...formatBulletPoints(blockers.map(({ says }) => says))]
+  const no = [`No, ${subject} can't start now:`, ...formatBulletPoints(blockers.map(({ message }) => message))]
   return [
     ...(blockers.length === 0 ? yes : no),
     ...warnings.flatMap(warning => wrapText(`Warning: ${warning.replace(/\.?$/, '.')}`, defaultWrapColumns)),
@@ -133,7 +142,7 @@ export const describePlanReadiness = async (plan: DcosPlan, ctx: ClusterContext,
 
 export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): string {
   const remedies = uniqueSuggestions([
-    ...answers.blockers.flatMap(({ remedy }) => remedy ?? []),
+    ...answers.blockers.flatMap(({ suggestion }) => suggestion ?? []),
     ...(answers.choices ?? []),
   ])
   const subject = plan.madeFrom?.command.startsWith('upgrade') ? 'the upgrade' : 'this'
@@ -150,7 +159,7 @@ export function formatPlanReadiness(plan: DcosPlan, answers: FirstAnswers): stri
  */
 export async function refuseIfStepsCannotWork(plan: DcosPlan, ctx: ClusterContext): Promise<void> {
   for (const { check } of listFirstGates(plan).filter(gate => getCheckTraits(gate.check).neededBy)) {
-    const { well, saw, remedy } = await askCheck(check, ctx)
-    if (!well) throw refusedError(`This can't start now: ${saw}.`, ...(remedy ? [remedy] : []))
+    const { passed, observed, suggestion } = await askCheck(check, ctx)
+    if (!passed) throw refusedError(`This can't start now: ${observed}.`, ...(suggestion ? [suggestion] : []))
   }
 }

@@ -15,7 +15,7 @@ import type { LoadedRun } from './find-run.ts'
 export function createGateOverrideByCurrentUser(runState: RunState, gateId: string, overrideReason: string): RunEvent {
   const event = createOverrideGateEvent(runState, gateId, formatUserAtHost(), overrideReason)
   const gate = runState.gates.get(gateId)
-  if (gate && gate.verdict?.well !== false)
+  if (gate && gate.verdict?.passed !== false)
     writeStderr(`Warning: ${gateId} has not failed,\nso this override accepts nothing.\n`)
   return event
 }
@@ -32,7 +32,7 @@ export function createValidatedResolveStepEvent(
   operatorReason: string,
 ): RunEvent {
   const resolveEvent = createResolveStepEvent(runState, stepId, resolution, userAtHost, operatorReason)
-  if (resolution !== 'repair' || findStep(runState.plan, stepId)?.action.do === 'upgrade-node') return resolveEvent
+  if (resolution !== 'repair' || findStep(runState.plan, stepId)?.action.type === 'upgrade-node') return resolveEvent
   throw refusedError(
     `${stepId} has nothing that dcosctl can repair.`,
     suggest`say whether it was completed:  dcosctl run resolve ${stepId} --as done|not-done --reason '…'`,

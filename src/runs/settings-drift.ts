@@ -73,9 +73,9 @@ function hookSettings(plan: DcosPlan, { hooks }: ClusterFile): readonly Setting[
  * Returns which of the three configured timeouts a check uses, for the checks that get the same one in every runbook.
  */
 function getTimeoutKind(check: CheckData): 'cluster' | 'master' | 'agent' | undefined {
-  if (check.ask === 'node-is-well') return 'role' in check && check.role === 'master' ? 'master' : 'agent'
-  if (check.ask === 'member-is-filled') return 'master'
-  return ['no-deployments', 'ready-for-swap', 'members-ready', 'others-can-fill', 'store-writable'].includes(check.ask)
+  if (check.type === 'node-is-well') return 'role' in check && check.role === 'master' ? 'master' : 'agent'
+  if (check.type === 'member-is-filled') return 'master'
+  return ['no-deployments', 'ready-for-swap', 'members-ready', 'others-can-fill', 'store-writable'].includes(check.type)
     ? 'cluster'
     : undefined
 }

@@ -68,7 +68,7 @@ function listPartsOfPlan(plan: RunState['plan']): readonly CountedPart[] {
 function countDeletedByPartialRestore(plan: RunState['plan'], part: CountedPart): number | undefined {
   const { madeFrom } = plan
   if (madeFrom?.command !== 'restore' || !leavesSomeOf(part, parseOnlyFlag(madeFrom.only))) return undefined
-  if (part !== 'znodes') return listSteps(plan).filter(({ action }) => action.do === 'remove-app').length
+  if (part !== 'znodes') return listSteps(plan).filter(({ action }) => action.type === 'remove-app').length
   const losses = plan.notes.flatMap(note => note.losses ?? [])
   return losses.reduce((sum, { count = 0, newestCzxid }) => sum + (newestCzxid === undefined ? 0 : count), 0)
 }

@@ -18,8 +18,8 @@ import { listSteps, type NodeName } from '../plan/types.ts'
 export interface StoppedNode {
   readonly node: NodeName
   readonly state: 'started' | 'down' | 'unknown'
-  readonly says: string
-  readonly remedy: Suggestion
+  readonly message: string
+  readonly suggestion: Suggestion
 }
 
 /** Never throws for a node. Without the lock it starts nothing, since another run may be at work. */
@@ -37,19 +37,19 @@ const listNodesTakenDown = ({ plan, steps, rollings, dropped }: RunState): reado
       const action = step?.is !== 'not-started' && actionSchema.safeParse(storedAction).data
       if (!step || !action) return []
       // It had the new version before the run reached it.
-      if (action.do === 'upgrade-node') return step.is === 'finished' && step.found === 'in-place' ? [] : action.node
+      if (action.type === 'upgrade-node') return step.is === 'finished' && step.found === 'in-place' ? [] : action.node
       // Until then, it has the installation that was to be replaced. The report says so.
-      if (action.do === 'install-node') return step.is === 'finished' ? action.node : []
-      if (action.do === 'restart-node') return action.service ? [] : action.node
-      return action.do === 'run-command' || action.do === 'reboot-node' ? action.node : []
+      if (action.type === 'install-node') return step.is === 'finished' ? action.node : []
+      if (action.type === 'restart-node') return action.service ? [] : action.node
+      return action.type === 'run-command' || action.type === 'reboot-node' ? action.node : []
     })
     .filter(
       node => !dropped.has(node) && ![...rollings.values()].some(({ lanes }) => lanes.get(node)?.is === 'finished'),
     )
 
 async function startIfStopped(ctx: ClusterContext, node: NodeName, lock?: LockHandle): Promise<StoppedNode | []> {
-  const remedy = suggest`see how the nodes are now:  dcosctl status`
-  const down = (why: string): StoppedNode => ({ node, state: 'down', says: `${node} is down: ${why}`, remedy })
+  const suggestion = suggest`see how the nodes are now:  dcosctl status`
+  const down = (why: string): StoppedNode => ({ node, state: 'down', message: `${node} is down: ${why}`, suggestion })
   try {
     // In this order, since a step that ends in between may leave half an installation.
     const runningStep = await findRunningStep(await ctx.hosts.host(node))
@@ -58,23 +58,31 @@ async function startIfStopped(ctx: ClusterContext, node: NodeName, lock?: LockHa
     if (runningStep) return down('a step still runs there')
     if (isHeld) return down('a recovery keeps its services stopped')
     if (brokenSwap || version === undefined)
-      return { ...down('DC/OS is half installed'), remedy: suggest`install it again:  dcosctl node reinstall ${node}` }
+      return {
+        ...down('DC/OS is half installed'),
+        suggestion: suggest`install it again:  dcosctl node reinstall ${node}`,
+      }
     const [lockCheck] = await Promise.allSettled([lock?.assertHeld()])
     if (!lock || lockCheck.status === 'rejected') return down('without the lock, dcosctl starts nothing')
     return await startStoppedServices(ctx, node).then(
-      () => ({ node, state: 'started', says: `Started the DC/OS services of ${node}, which were stopped`, remedy }),
+      () => ({
+        node,
+        state: 'started',
+        message: `Started the DC/OS services of ${node}, which were stopped`,
+        suggestion,
+      }),
       (error: unknown) => {
         if (isConnectionFailure(error)) throw error
         const retry = suggest`try again:  dcosctl node exec ${node} --sudo -- systemctl start --no-block dcos.target`
-        return { ...down(`its services could not be started: ${errorMessage(error)}`), remedy: retry }
+        return { ...down(`its services could not be started: ${errorMessage(error)}`), suggestion: retry }
       },
     )
   } catch (error) {
     return {
       node,
       state: 'unknown',
-      says: `Can't tell whether ${node} is down, or still runs a step: ${errorMessage(error)}`,
-      remedy,
+      message: `Can't tell whether ${node} is down, or still runs a step: ${errorMessage(error)}`,
+      suggestion,
     }
   }
 }

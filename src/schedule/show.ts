@@ -84,7 +84,9 @@ export async function buildScheduleReport(
     scheduleMetadata && since && findBackupAgeProblem(lookup, { facts: scheduleMetadata, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...storeStates.flatMap(({ problem }) =>
-      problem && !('unknown' in lookup) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
+      problem && !('unknown' in lookup)
+        ? { what: problem.message.replace(/\.$/, ''), next: problem.next[0] ?? '' }
+        : [],
     ),
   ].filter(problem => problem !== undefined)
   return {

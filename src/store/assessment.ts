@@ -124,9 +124,16 @@ function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly D
   return manifest.objects.flatMap(({ name: object, bytes: wantedBytes }): readonly DamagedObject[] => {
     const listedBytes = sizes ? sizes.get(object) : wantedBytes
     if (listedBytes === wantedBytes) return []
-    const wanted = `${wantedBytes} bytes`
-    if (listedBytes === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
-    return [{ object, fault: listedBytes < wantedBytes ? 'truncated' : 'flipped', saw: `${listedBytes} bytes`, wanted }]
+    const expected = `${wantedBytes} bytes`
+    if (listedBytes === undefined) return [{ object, fault: 'missing', observed: 'nothing there', expected }]
+    return [
+      {
+        object,
+        fault: listedBytes < wantedBytes ? 'truncated' : 'flipped',
+        observed: `${listedBytes} bytes`,
+        expected,
+      },
+    ]
   })
 }
 
@@ -157,9 +164,16 @@ function toSuspicion(losses: readonly SharpLoss[]): BackupProblem | undefined {
 
 export const createDamageProblem = (why: string): BackupProblem => ({ kind: 'damaged', brief: 'damaged', why })
 
-export function formatDamagedObject({ object: objectName, fault, saw: foundSize, wanted }: DamagedObject): string {
+export function formatDamagedObject({
+  object: objectName,
+  fault,
+  observed: foundSize,
+  expected,
+}: DamagedObject): string {
   if (fault === 'missing') return `${objectName} is missing`
-  return fault === 'truncated' ? `${objectName} was cut short (${foundSize} of ${wanted})` : `${objectName} was changed`
+  return fault === 'truncated'
+    ? `${objectName} was cut short (${foundSize} of ${expected})`
+    : `${objectName} was changed`
 }
 
 const unsigned = {

@@ -3,7 +3,7 @@ import type { Suggestion } from '../base/text/suggestion.ts'
 import type { Store } from './store.ts'
 
 export interface VersionedBucketUndeleteHint {
-  readonly says: string
+  readonly message: string
   readonly next: Suggestion
 }
 
@@ -13,7 +13,7 @@ export interface VersionedBucketUndeleteHint {
 export async function findVersionedBucketUndeleteHint(store: Store): Promise<VersionedBucketUndeleteHint | undefined> {
   if (!(await store.staysAfterRemoval().catch(() => undefined))) return undefined
   return {
-    says: 'Deleted backups may still be in the bucket, as old versions.',
+    message: 'Deleted backups may still be in the bucket, as old versions.',
     next: 'if backups were deleted, undelete them: see "Undeleting backups" in runbooks/manual/reference/stores.md',
   }
 }

@@ -21,25 +21,34 @@ export function directoryStoreError(
   const quotedPath = shellQuoteIfNeeded(storePath)
   if (hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
     const suggestion = suggest`make room there, then start again; what is there:  dcosctl backup list`
-    return new StoreError('no-space', storePath, `${operation}: no room left`, { remedy: suggestion, cause })
+    return new StoreError('no-space', storePath, `${operation}: no room left`, { suggestion, cause })
   }
   if (hasErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) {
     const remedy = `see that this user may write there: ls -ld ${quotedPath}; findmnt -T ${quotedPath}`
-    return new StoreError('denied', storePath, `${operation}: not allowed (${codeOf(error)})`, { remedy, cause })
+    return new StoreError('denied', storePath, `${operation}: not allowed (${codeOf(error)})`, {
+      suggestion: remedy,
+      cause,
+    })
   }
   if (isReadingObject && hasErrorCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
     return new StoreError('not-found', storePath, `${operation}: there is no such file`, { cause })
   }
   if (hasErrorCode(error, 'ENOENT')) {
     const remedy = `if it is a mount, mount it; else: mkdir -m 700 ${quotedPath}`
-    return new StoreError('no-such-place', storePath, `${operation}: there is no such directory`, { remedy, cause })
+    return new StoreError('no-such-place', storePath, `${operation}: there is no such directory`, {
+      suggestion: remedy,
+      cause,
+    })
   }
   if (hasErrorCode(error, 'EISDIR', 'ENOTDIR', 'EEXIST')) {
     return new StoreError('bad-key', storePath, `${operation}: a file or folder is in the way of it`, { cause })
   }
   if (hasErrorCode(error, 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK')) {
     const remedy = 'keep backups on a file system with hard links (ext4, XFS, NFS)'
-    return new StoreError('unsupported', storePath, `${operation}: this file system can't do that`, { remedy, cause })
+    return new StoreError('unsupported', storePath, `${operation}: this file system can't do that`, {
+      suggestion: remedy,
+      cause,
+    })
   }
   return new StoreError('other', storePath, `${operation}: ${error instanceof Error ? error.message : String(error)}`, {
     cause,

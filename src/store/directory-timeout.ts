@@ -47,7 +47,7 @@ export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs)
 
   const createTimeoutError = () =>
     new StoreError('unreachable', storePath, `the file system has not answered for ${maxSilentTicks} s`, {
-      remedy: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
+      suggestion: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
     })
   const onTick = () => {
     if (runningCallCount === 0) {

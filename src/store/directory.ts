@@ -33,8 +33,10 @@ export function createDirectoryStore(
     const mounts = await readMounts()
     const missing = findMissingMount(await realpath(where), mounts) ?? findMissingMount(where, mounts)
     if (missing === undefined) return
-    const remedy = `mount ${missing}`
-    throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, { remedy })
+    const suggestion = `mount ${missing}`
+    throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, {
+      suggestion,
+    })
   }
   const keyToPath = (objectKey: string) => {
     assertValidStoreKey(where, objectKey)

@@ -49,7 +49,7 @@ export function describeFindings(
   findings: readonly DamagedObject[],
   manifest: Manifest | undefined,
 ): Pick<Failure, 'why' | 'objects'> {
-  const why = findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
+  const why = findings.map(({ object, fault, observed }) => `${object}: ${fault}: ${observed}`).join('; ')
   const objects =
     manifest?.objects.flatMap(({ name }) => (findings.some(({ object }) => object === name) ? name : [])) ?? []
   const isBesideObjects = findings.some(({ object, fault }) => object === checksumsFileName || fault === 'surplus')

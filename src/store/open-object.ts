@@ -35,8 +35,9 @@ export async function* readBackupObject(
   decrypt: DecryptStream | undefined,
 ): AsyncGenerator<Uint8Array> {
   const key = `${cluster}/${backupName}/${object.name}`
-  const remedy = suggest`see the other backups:  dcosctl backup list`
-  const createDamageError = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
+  const suggestion = suggest`see the other backups:  dcosctl backup list`
+  const createDamageError = (problem: string) =>
+    new StoreError('damaged', store.where, `${key} ${problem}`, { suggestion })
   const isAgeFile = object.name.endsWith('.age')
   if (isAgeFile && decrypt === undefined) throw createDamageError('is encrypted, and no identity was given')
   const stored = createMeasuredStream(await store.get(key))

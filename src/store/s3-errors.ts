@@ -36,12 +36,17 @@ export function s3Error(context: S3ErrorContext, failedOp: string, error: unknow
   const { name, status, message } = getS3ErrorInfo(sdkError)
   // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
   if (error instanceof NotS3Error || (sdkError === error && status === 200 && name === 'Error')) {
-    const { why, remedy } = mentionProxy(context, {
+    const { why, suggestion } = mentionProxy(context, {
       trouble: 'no-such-place',
       why: 'the server answers, but not as S3 does',
-      remedy: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
+      suggestion: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
     })
-    return new StoreError('no-such-place', context.where, `${failedOp}: ${why}`, remedy === undefined ? {} : { remedy })
+    return new StoreError(
+      'no-such-place',
+      context.where,
+      `${failedOp}: ${why}`,
+      suggestion === undefined ? {} : { suggestion },
+    )
   }
   const plain =
     error instanceof StsError
@@ -50,11 +55,11 @@ export function s3Error(context: S3ErrorContext, failedOp: string, error: unknow
         explainHostName(context, error) ??
         explainClass(context, name) ??
         explain(context, name, status))
-  const { trouble, why, remedy } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
+  const { trouble, why, suggestion } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
   const reasonWithS3Details = `${why ?? 'the server refused'} (${[status, sdkError instanceof OutboundConnectionError ? '' : name, message].filter(Boolean).join(' ')})`
   return new StoreError(trouble, context.where, `${failedOp}: ${reasonWithS3Details}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
-    ...(remedy === undefined ? {} : { remedy }),
+    ...(suggestion === undefined ? {} : { suggestion }),
   })
 }
 
@@ -96,7 +101,7 @@ const networkErrors = new Set([
 interface Explained {
   readonly trouble: StoreError['kind']
   readonly why?: string
-  readonly remedy?: Suggestion
+  readonly suggestion?: Suggestion
 }
 
 const setClock = suggest`see why, then set it:  timedatectl`
@@ -122,17 +127,18 @@ function suggestRetrieval({ bucket, key = '', endpoint, region, awsProfile }: S3
 function explainClass(context: S3ErrorContext, errorName: string): Explained | undefined {
   const { storageClass: configuredClass } = context
   if (errorName === 'InvalidObjectState')
-    return { trouble: 'archived', why: 'it is archived', remedy: suggestRetrieval(context) }
+    return { trouble: 'archived', why: 'it is archived', suggestion: suggestRetrieval(context) }
   // Ceph reports an unknown storage class only as InvalidArgument.
   if (configuredClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(errorName)) return undefined
-  const remedy = `if the server has no class ${configuredClass}, correct storageClass in the cluster file`
-  return { trouble: 'unsupported', remedy }
+  const suggestion = `if the server has no class ${configuredClass}, correct storageClass in the cluster file`
+  return { trouble: 'unsupported', suggestion }
 }
 
 function explainNoRoute(error: unknown, serverLabel = 'it'): Explained | undefined {
   if (!(error instanceof OutboundConnectionError)) return undefined
-  const remedy = error.loginRemedy ?? 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server'
-  return { trouble: 'unreachable', why: `no way leads to ${serverLabel}`, remedy }
+  const suggestion =
+    error.loginRemedy ?? 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server'
+  return { trouble: 'unreachable', why: `no way leads to ${serverLabel}`, suggestion }
 }
 
 function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }: StsError): Explained {
@@ -140,12 +146,12 @@ function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }:
   const sts = serverUrl ? `STS at ${serverUrl}` : 'STS'
   const correctName = 'correct the endpoint of STS in ~/.aws/config'
   const explainAnswer = (httpStatus: number): Explained => {
-    if (httpStatus >= 500) return { trouble: 'busy', why: `${sts} keeps failing`, remedy: 'try again later' }
+    if (httpStatus >= 500) return { trouble: 'busy', why: `${sts} keeps failing`, suggestion: 'try again later' }
     if (![400, 401, 403].includes(httpStatus))
-      return { trouble: 'other', why: `${sts} does not answer as STS does`, remedy: correctName }
+      return { trouble: 'other', why: `${sts} does not answer as STS does`, suggestion: correctName }
     const roleSource = process.env.AWS_ROLE_ARN && !context.awsProfile ? 'AWS_ROLE_ARN' : 'role_arn in ~/.aws/config'
-    const remedy = `check the role (${roleSource}), its trust policy, and the key or token that asks for it`
-    return { trouble: 'denied', why: `${sts} refused`, remedy }
+    const suggestion = `check the role (${roleSource}), its trust policy, and the key or token that asks for it`
+    return { trouble: 'denied', why: `${sts} refused`, suggestion }
   }
   const explained =
     explainNoRoute(cause, sts) ??
@@ -164,9 +170,17 @@ function explainHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): 
   if (!message.includes(bucketHostName)) return undefined
   const pathStyleFix = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
-    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHostName}`, remedy: pathStyleFix }
+    return {
+      trouble: 'unreachable',
+      why: `this host can't resolve the name ${bucketHostName}`,
+      suggestion: pathStyleFix,
+    }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
-  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHostName}`, remedy: pathStyleFix }
+  return {
+    trouble: 'unreachable',
+    why: `the server's certificate is not for ${bucketHostName}`,
+    suggestion: pathStyleFix,
+  }
 }
 
 /** True for silence, and for an answer without the code that S3 and STS give their errors. */
@@ -178,12 +192,13 @@ function lacksErrorOfService(error: unknown): boolean {
 
 function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Explained {
   if (!proxy) return explainedError
-  const { trouble: errorKind, why = 'the server refused', remedy } = explainedError
+  const { trouble: errorKind, why = 'the server refused', suggestion } = explainedError
   const proxyFix = `have the proxy allow ${proxy.targetHost}, or add that to NO_PROXY`
   return {
     trouble: errorKind,
     why: `${why}, when asked through the proxy ${proxy.proxyAddress}`,
-    remedy: remedy === undefined ? proxyFix : prefixSuggestion(`${proxyFix}; if it is not the cause, `, remedy),
+    suggestion:
+      suggestion === undefined ? proxyFix : prefixSuggestion(`${proxyFix}; if it is not the cause, `, suggestion),
   }
 }
 
@@ -202,7 +217,7 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
   const credentialsSuggestion = suggestOtherCredentials(s3ErrorContext)
   if (name === 'NoSuchBucket') {
     const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
-    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: createBucketSuggestion }
+    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, suggestion: createBucketSuggestion }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
@@ -211,40 +226,52 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     return {
       trouble: 'denied',
       why: 'no credentials were found',
-      remedy: prefixSuggestion(wholePath, credentialsSuggestion),
+      suggestion: prefixSuggestion(wholePath, credentialsSuggestion),
     }
   }
   if (name === 'InvalidAccessKeyId')
-    return { trouble: 'denied', why: `the server refuses the login ${withKeyPhrase}`, remedy: credentialsSuggestion }
+    return {
+      trouble: 'denied',
+      why: `the server refuses the login ${withKeyPhrase}`,
+      suggestion: credentialsSuggestion,
+    }
   if (name === 'SignatureDoesNotMatch')
-    return { trouble: 'denied', why: `the secret is not the right one ${withKeyPhrase}`, remedy: credentialsSuggestion }
+    return {
+      trouble: 'denied',
+      why: `the secret is not the right one ${withKeyPhrase}`,
+      suggestion: credentialsSuggestion,
+    }
   if (name === 'RequestTimeTooSkewed') {
-    return { trouble: 'denied', why: "this host's clock is wrong", remedy: setClock }
+    return { trouble: 'denied', why: "this host's clock is wrong", suggestion: setClock }
   }
   if (name === 'ExpiredToken') {
     const renewSessionHint = `get new credentials: ${process.env.AWS_SESSION_TOKEN ? 'AWS_SESSION_TOKEN' : 'renew them in ~/.aws'}, or aws sso login`
-    return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, remedy: renewSessionHint }
+    return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, suggestion: renewSessionHint }
   }
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
     return {
       trouble: 'no-such-place',
       why: `bucket ${bucket} lives in another region`,
-      remedy: `correct ${setting(s3ErrorContext, 'region')}`,
+      suggestion: `correct ${setting(s3ErrorContext, 'region')}`,
     }
   }
   if (status === 401 || status === 403) {
     const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold. For another key, set ${setting(s3ErrorContext, 'profile')}. If a policy demands a certain KMS key, set ${setting(s3ErrorContext, 'serverSide.kmsKey')}`
-    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${withKeyPhrase}`, remedy: permissionsSuggestion }
+    return {
+      trouble: 'denied',
+      why: `not allowed in bucket ${bucket} ${withKeyPhrase}`,
+      suggestion: permissionsSuggestion,
+    }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
-    return { trouble: 'no-space', why: 'no room left', remedy: 'raise the quota or remove old backups' }
+    return { trouble: 'no-space', why: 'no room left', suggestion: 'raise the quota or remove old backups' }
   }
   if (status === 429 || status === 503)
-    return { trouble: 'busy', why: 'the server keeps asking to slow down', remedy: 'try again later' }
+    return { trouble: 'busy', why: 'the server keeps asking to slow down', suggestion: 'try again later' }
   if (status !== undefined && status >= 500 && status !== 501) {
     const serverLogSuggestion = "look at the server's own log"
-    return { trouble: 'other', why: 'the server keeps failing', remedy: serverLogSuggestion }
+    return { trouble: 'other', why: 'the server keeps failing', suggestion: serverLogSuggestion }
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
@@ -256,7 +283,11 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
 
 /** Explains errors that came without a response from the server. */
 function explainNetwork(name: string, serverLabel: string, url: string, correctName: string): Explained {
-  const asUnreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
+  const asUnreachable = (why: string, suggestion: Suggestion): Explained => ({
+    trouble: 'unreachable',
+    why,
+    suggestion,
+  })
   const hostname = URL.parse(url)?.hostname ?? url
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return asUnreachable(

@@ -97,7 +97,7 @@ export async function createS3Store(
     if (!setting) throw await explain(failedAction, error)
     throw new StoreError('denied', location, `${failedAction}: bucket ${Bucket} demands encryption by the server`, {
       cause: error,
-      remedy: suggest`set this in the cluster file, under ${s3Options.configKey ?? 'store'}.s3:  ${setting}`,
+      suggestion: suggest`set this in the cluster file, under ${s3Options.configKey ?? 'store'}.s3:  ${setting}`,
     })
   }
   const wrapListing = async function* <T>(failedAction: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
@@ -240,7 +240,7 @@ export async function createS3Store(
         if (!isObjectArchivedError(error)) throw error
         const suggestion = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
         throw new StoreError('unsupported', location, "new objects are archived at once and can't be read back", {
-          remedy: suggestion,
+          suggestion,
         })
       } finally {
         await store.delete([probeKey]).catch(() => {

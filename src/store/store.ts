@@ -110,18 +110,18 @@ export type StoreErrorKind =
 /** An error of a store. It says what happened, where, and what to do. */
 export class StoreError extends OperationError {
   readonly kind: StoreErrorKind
-  readonly remedy: Suggestion | undefined
+  readonly suggestion: Suggestion | undefined
 
   constructor(
     errorKind: StoreErrorKind,
     storeLocation: string,
     message: string,
-    remedyAndCause: { remedy?: Suggestion; cause?: unknown } = {},
+    remedyAndCause: { suggestion?: Suggestion; cause?: unknown } = {},
   ) {
     super(`${storeLocation}: ${message}`, { cause: remedyAndCause.cause })
     this.name = 'StoreError'
     this.kind = errorKind
-    this.remedy = remedyAndCause.remedy
+    this.suggestion = remedyAndCause.suggestion
   }
 
   get logText(): string {

@@ -25,8 +25,8 @@ type Fault = 'missing' | 'truncated' | 'flipped' | 'surplus' | 'not decodable' |
 export interface DamagedObject {
   readonly object: string
   readonly fault: Fault
-  readonly saw: string
-  readonly wanted: string
+  readonly observed: string
+  readonly expected: string
 }
 
 export interface IntegrityCheckResult {
@@ -74,8 +74,8 @@ export async function verifyBackupAgainstManifest(
     const manifestFinding: DamagedObject = {
       object: manifestFileName,
       fault: manifestFault,
-      saw: manifestReadResult.problem,
-      wanted: 'a manifest with its own digest',
+      observed: manifestReadResult.problem,
+      expected: 'a manifest with its own digest',
     }
     return { backup: backupName, findings: [manifestFinding], objects: 0, bytes: 0 }
   }
@@ -129,7 +129,8 @@ async function checkUnlisted(store: Store, backupFolder: string, manifest: Manif
   ])
   for (const { key: listedKey, bytes } of await Array.fromAsync(store.list(backupFolder))) {
     const object = listedKey.slice(backupFolder.length)
-    if (!named.has(object)) surplus.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
+    if (!named.has(object))
+      surplus.push({ object, fault: 'surplus', observed: `${bytes} bytes`, expected: 'nothing there' })
   }
   const checksumsText = formatChecksumsFile(manifest.objects)
   const expectedSumsFile = { name: checksumsFileName, bytes: Buffer.byteLength(checksumsText), sha256: manifest.sums }
@@ -151,7 +152,7 @@ async function checkObject(
     storedObjectStream = await store.get(backupFolder + name)
   } catch (error) {
     if (!isObjectNotFoundError(error)) throw error
-    return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${expectedBytes} bytes` }
+    return { object: name, fault: 'missing', observed: 'nothing there', expected: `${expectedBytes} bytes` }
   }
   const { stream, getSizeAndDigest } = createMeasuredStream(storedObjectStream)
   const keptOpenStream = keptOpen(stream)
@@ -161,14 +162,19 @@ async function checkObject(
   if (actualSizeAndDigest.bytes < expectedBytes) return sized('truncated')
   if (actualSizeAndDigest.bytes > expectedBytes) return sized('flipped')
   if (actualSizeAndDigest.sha256 !== sha256) {
-    return { object: name, fault: 'flipped', saw: `SHA-256 ${actualSizeAndDigest.sha256}`, wanted: `SHA-256 ${sha256}` }
+    return {
+      object: name,
+      fault: 'flipped',
+      observed: `SHA-256 ${actualSizeAndDigest.sha256}`,
+      expected: `SHA-256 ${sha256}`,
+    }
   }
   if (decodeProblem === undefined) return undefined
   if (decodeProblem instanceof WrongIdentityError) throw decodeProblem
-  return { object: name, fault: 'not decodable', saw: decodeProblem, wanted: 'content that can be read' }
+  return { object: name, fault: 'not decodable', observed: decodeProblem, expected: 'content that can be read' }
 
   function sized(fault: Fault): DamagedObject {
-    return { object: name, fault, saw: `${actualSizeAndDigest.bytes} bytes`, wanted: `${expectedBytes} bytes` }
+    return { object: name, fault, observed: `${actualSizeAndDigest.bytes} bytes`, expected: `${expectedBytes} bytes` }
   }
 }
 

@@ -85,7 +85,7 @@ async function betweenMasters({ lab, time, dcosctl }: BenchDesk): Promise<void> 
   let serving: number | undefined
   for (const line of stdout.split('\n').filter(each => each.startsWith('{'))) {
     const { event, part = '', verdict, at, node } = JSON.parse(line)
-    if (event === 'gate-asked' && /^masters\/.*\/all-serving$/.test(part) && verdict.well) serving ??= Date.parse(at)
+    if (event === 'gate-asked' && /^masters\/.*\/all-serving$/.test(part) && verdict.passed) serving ??= Date.parse(at)
     // After the last master, the turn is that of the second backup.
     const next = event === 'lane-started' ? node : part.startsWith('backup-2/') && 'the second backup'
     if (!next || serving === undefined) continue

@@ -38,7 +38,7 @@ describe.each(releasedSites.filter(([, site]) => site === 'moves'))('what %s has
     async function findsComponent(name: string): Promise<boolean> {
       const checks = { components_agent: { status: 2, output: `component ${name} has health status 1` } }
       fake.node('a1').checks['node-poststart'] = JSON.stringify({ status: 2, checks })
-      return (await run.ask('agents/a2/still-healthy')).saw.includes(name)
+      return (await run.ask('agents/a2/still-healthy')).observed.includes(name)
     }
 
     expect(await findsComponent('dcos-pkgpanda-api.service')).toBe(false)

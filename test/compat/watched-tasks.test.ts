@@ -110,19 +110,19 @@ describe.each(journals)('the rollout that %s has left %s', (release, status, run
     const run = fakeRun(fake, parsePlan(started?.event === 'run-started' && started.plan), events)
 
     expect(run.state.status.is).toBe(status)
-    const { well, saw, onlyWarns } = await run.ask('agents/a1/tasks-return')
-    expect([well, saw, onlyWarns]).toEqual([false, expect.stringMatching(/^db lacks 1 task/), undefined])
+    const { passed, observed, onlyWarns } = await run.ask('agents/a1/tasks-return')
+    expect([passed, observed, onlyWarns]).toEqual([false, expect.stringMatching(/^db lacks 1 task/), undefined])
     start('job-3', 'a1')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
   })
 })
 
 /** Matches like `toMatchObject`. */
-const containing = (wanted: object): object =>
-  Object.getPrototypeOf(wanted) === Object.prototype
+const containing = (expected: object): object =>
+  Object.getPrototypeOf(expected) === Object.prototype
     ? expect.objectContaining(
         Object.fromEntries(
-          Object.entries(wanted).map(([key, value]) => [key, value instanceof Object ? containing(value) : value]),
+          Object.entries(expected).map(([key, value]) => [key, value instanceof Object ? containing(value) : value]),
         ),
       )
-    : wanted
+    : expected

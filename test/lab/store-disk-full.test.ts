@@ -32,7 +32,7 @@ describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {
     await expect(store.put('cluster/old', large())).rejects.toMatchObject({
       kind: 'no-space',
       message: expect.stringContaining('no room left'),
-      remedy: expect.stringContaining('make room'),
+      suggestion: expect.stringContaining('make room'),
     })
 
     expect(await keys(store, '')).toEqual(['cluster/old'])

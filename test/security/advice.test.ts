@@ -65,7 +65,7 @@ test.each<[what: string, ask: () => ReturnType<typeof verdictOf>]>([
     () => {
       const fake = fakeContext()
       fake.exhibitor.rows.unshift({ hostname: typed, code: 1, description: 'down', isLeader: false })
-      return verdictOf(fake, { ask: 'all-serving', masters: fake.masters })
+      return verdictOf(fake, { type: 'all-serving', masters: fake.masters })
     },
   ],
   [
@@ -73,7 +73,7 @@ test.each<[what: string, ask: () => ReturnType<typeof verdictOf>]>([
     () => {
       const fake = fakeContext({ agents: 1, file: { nodes: {} } })
       Object.assign(fake.agent('a1'), { id: typed, hostname: 'x', awaited: true })
-      return verdictOf(fake, { ask: 'agents-registered', wanted: 'all-known' })
+      return verdictOf(fake, { type: 'agents-registered', expected: 'all-known' })
     },
   ],
   [
@@ -83,14 +83,14 @@ test.each<[what: string, ask: () => ReturnType<typeof verdictOf>]>([
       const { id: agent } = Object.assign(fake.agent('a1'), { drain: 'DRAINING' })
       const tasks = [{ id: 't', slave_id: agent, state: 'TASK_FINISHED' }]
       fake.frameworks.push({ id: 'f', name: typed, roles: ['r'], connected: false, tasks })
-      return verdictOf(fake, { ask: 'agent-standing', node: 'a1', id: agent, is: 'drained' })
+      return verdictOf(fake, { type: 'agent-standing', node: 'a1', id: agent, is: 'drained' })
     },
   ],
 ])('the name of %s is no command in what a check advises', async (_what, ask) => {
-  const { well, saw, remedy } = await ask()
+  const { passed, observed, suggestion } = await ask()
 
-  expect({ well, saw }).toEqual({ well: false, saw: expect.stringMatching(/x|hostname/) })
-  expect(remedy ?? '').not.toContain('curl http')
+  expect({ passed, observed }).toEqual({ passed: false, observed: expect.stringMatching(/x|hostname/) })
+  expect(suggestion ?? '').not.toContain('curl http')
 })
 
 test('the path of a znode is quoted', () => {

@@ -70,7 +70,7 @@ function failStep(error: unknown): Failure {
 
 const failHook = (hook: 'beforeNode' | 'afterNode') => (ctx: ClusterContext) =>
   runHookHandler
-    .perform({ do: 'run-hook', node: 'a1', hook }, ctx, stepContext)
+    .perform({ type: 'run-hook', node: 'a1', hook }, ctx, stepContext)
     .then(() => expect.unreachable(), failStep)
 
 function createFailedCommandError(ctx: ClusterContext): DcosctlError {
@@ -85,7 +85,7 @@ const failures: Readonly<Record<string, (ctx: ClusterContext) => Promise<Failure
   async 'hooks.check'(ctx) {
     const part = 'agents/a1/still-healthy'
     const verdict = await askCheckHook(ctx, signal, { run, node: 'a1', nodesOut: [] })
-    return { events: [{ event: 'gate-unwell', part, verdict }], stop: { part, why: 'gate', reason: verdict.saw } }
+    return { events: [{ event: 'gate-unwell', part, verdict }], stop: { part, why: 'gate', reason: verdict.observed } }
   },
   '--command or --install-command': async ctx => failStep(createFailedCommandError(ctx)),
 }
@@ -97,7 +97,7 @@ test.each(Object.entries(failures))('the output of %s stays on the control host'
   const journal = await createJournal(folder, { now: () => new Date('2026-11-20T02:00:00Z') })
   await journal.append([
     { event: 'run-started', run, plan, by },
-    { event: 'lane-started', rolling: 'agents', node: 'a1', because: '' },
+    { event: 'lane-started', rolling: 'agents', node: 'a1', reason: '' },
     ...events,
     { event: 'lane-stopped', rolling: 'agents', node: 'a1', stop },
     { event: 'run-paused', stop },

@@ -219,7 +219,7 @@ async function scriptsOf(action: Action): Promise<readonly string[]> {
   }
   const listening = { ...ctx, hosts: { ...ctx.hosts, host: async () => host } }
   const context = { run: 'run-1', part: 'a', attempt: 1, token: 1, signal: tired.signal, log: () => {} }
-  const performer: { probe: unknown; perform: unknown } = actionHandlers[action.do]
+  const performer: { probe: unknown; perform: unknown } = actionHandlers[action.type]
   for (const does of [performer.probe, performer.perform])
     if (typeof does === 'function') await Promise.resolve(does(action, listening, context)).catch(() => {})
   return sent
@@ -267,10 +267,10 @@ describe('a journal', () => {
 })
 
 test('there is a sample of every action and every check', () => {
-  const [actions, checks] = [everyAction.map(action => action.do), everyCheck.map(({ ask }) => ask)]
+  const [actions, checks] = [everyAction.map(action => action.type), everyCheck.map(({ type: ask }) => ask)]
 
-  expect(new Set(actions)).toEqual(new Set(actionSchema.options.flatMap(({ shape }) => [...shape.do.values])))
+  expect(new Set(actions)).toEqual(new Set(actionSchema.options.flatMap(({ shape }) => [...shape.type.values])))
   // A helper with the name of a handler would count as one.
   expect(new Set(Object.keys(actionHandlers))).toEqual(new Set(actions))
-  expect(new Set(checks)).toEqual(new Set(checkSchema.options.flatMap(({ shape }) => [...shape.ask.values])))
+  expect(new Set(checks)).toEqual(new Set(checkSchema.options.flatMap(({ shape }) => [...shape.type.values])))
 })

@@ -200,5 +200,5 @@ test('a cluster file that is larger than any, or that aliases blow up, is a mist
     bomb.push(`${name}: &${name} [${Array.from({ length: 9 }, () => `*${last}`).join(', ')}]`)
 
   await expect(loadClusterFile([{ path, isFound: true }])).rejects.toThrow('it is larger than 16.0 MiB')
-  expect(parseClusterFile(bomb.join('\n'))).toMatchObject({ findings: [{ says: expect.stringContaining('alias') }] })
+  expect(parseClusterFile(bomb.join('\n'))).toMatchObject({ findings: [{ message: expect.stringContaining('alias') }] })
 })

@@ -45,8 +45,8 @@ test('our own colours survive, and nobody can forge them', () => {
           source: '',
           seconds: 0,
           healthy: true,
-          saw: seen,
-          wanted: '',
+          observed: seen,
+          expected: '',
           next: [],
         },
       ],
@@ -91,10 +91,14 @@ test('progress is harmless too, as text and as JSON', () => {
 })
 
 test('an agent can’t make the report of a CI system unreadable', () => {
-  const saw = `${Object.values(hostile).join(' ')} </failure> \uffff`
+  const observed = `${Object.values(hostile).join(' ')} </failure> \uffff`
   const check = { id: 'agents', title: '', category: 'agents', severity: 'error', source: '', next: [] } as const
 
-  const xml = formatChecksAsJunit('orchard', [{ ...check, seconds: 0, healthy: false, saw, wanted: '' }], 'error')
+  const xml = formatChecksAsJunit(
+    'orchard',
+    [{ ...check, seconds: 0, healthy: false, observed, expected: '' }],
+    'error',
+  )
 
   // XML 1.0, 2.2: Char
   expect(xml).not.toMatch(/[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/u)

@@ -33,14 +33,14 @@ export function fakeRun(fake: FakeContext, plan: DcosPlan, events: readonly RunE
       const remember = async (changes: MemoryChanges) => applyEvent({ event: 'remembered', changes })
       const check = checkSchema.parse(findGate(plan, part)?.check)
       const verdict = await askCheck(check, { ...fake.ctx, cache: new Map() }, Object.assign({ remember }, state))
-      applyEvent({ event: verdict.well ? 'gate-passed' : 'gate-unwell', part, verdict })
+      applyEvent({ event: verdict.passed ? 'gate-passed' : 'gate-unwell', part, verdict })
       return verdict
     },
     override: (part: string) => applyEvent({ event: 'overridden', part, by: 'ann', reason: 'known' }),
     /** Its first step starts. */
     begin(node: string) {
       const { rolling, parts } = findLane(node)
-      applyEvent({ event: 'lane-started', rolling, node, because: '' })
+      applyEvent({ event: 'lane-started', rolling, node, reason: '' })
       applyEvent({ event: 'step-started', part: listLaneSteps({ parts })[0]?.id ?? '' })
     },
     finish: (node: string) => applyEvent({ event: 'lane-finished', rolling: findLane(node).rolling, node }),

@@ -47,7 +47,7 @@ export interface BackupCopyResult {
   readonly backup?: string
   readonly status: 'planned' | 'copied' | 'failed'
   readonly why?: string
-  readonly remedy?: Suggestion | undefined
+  readonly suggestion?: Suggestion | undefined
 }
 
 type SourcedResult = BackupCopyResult & { readonly from: string }
@@ -147,7 +147,10 @@ export async function copyMissingBackups(
     copyResults.some(result => result.to === lossStore && result.backup === lostName && result.status !== 'failed'),
   )
   const reportLines = [
-    ...lossWarnings.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
+    ...lossWarnings.flatMap(({ message, next }) => [
+      ...wrapReportLine(`Warning: ${message}`),
+      ...formatBulletPoints(next),
+    ]),
     ...copyResults.flatMap(({ status, backup: backupName, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backupName} to ${to}.`,
     ),
@@ -214,7 +217,7 @@ async function copyMissingToStore(
         backup: backupName,
         status: 'failed',
         why: `the one that is there is ${targetProblemByBackup.get(backupName)}`,
-        remedy:
+        suggestion:
           suggestTrustingSigner(
             target.assessed.find(there => isDeepStrictEqual(there.manifest, manifest))?.signed,
           )[0] ??
@@ -273,7 +276,7 @@ export const toFailedCopyResult = (toStore: string, error: unknown, fallbackReme
   to: toStore,
   status: 'failed',
   why: errorMessage(error),
-  remedy: findErrorSuggestion(error) ?? fallbackRemedy,
+  suggestion: findErrorSuggestion(error) ?? fallbackRemedy,
 })
 
 export function describeFailedCopies(copyResults: readonly BackupCopyResult[]): {
@@ -285,6 +288,6 @@ export function describeFailedCopies(copyResults: readonly BackupCopyResult[]): 
     what: failedCopies.map(
       ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
     ),
-    next: uniqueSuggestions(failedCopies.flatMap(({ remedy }) => remedy ?? [])),
+    next: uniqueSuggestions(failedCopies.flatMap(({ suggestion }) => suggestion ?? [])),
   }
 }

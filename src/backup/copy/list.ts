@@ -89,7 +89,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     copies: copyStoreStates,
   }
   const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const undeleteHintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
+  const undeleteHintLines = undeleteHint ? [undeleteHint.message, ...formatBulletPoints([undeleteHint.next])] : []
   const reportText = [
     ...(await whileSuggestingStore(toStoreFlag(only), () => [
       formatBackupTable(backups, now),

@@ -106,7 +106,7 @@ export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<vo
 }
 
 export interface StoreProblem {
-  readonly says: string
+  readonly message: string
   readonly next: readonly Suggestion[]
 }
 
@@ -125,7 +125,7 @@ export async function describeLostBackup(
   const lossSentence = `Backup ${backupName}, which this host wrote, is no longer in ${storeLabel}.`
   if (isHiddenByMount)
     return {
-      says: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
+      message: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
       next: [suggest`take a new backup:  dcosctl backup`],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
@@ -141,7 +141,9 @@ export async function describeLostBackup(
     ),
   ]
   return {
-    says: [lossSentence, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.says] : [])].join(' '),
+    message: [lossSentence, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.message] : [])].join(
+      ' ',
+    ),
     next: [
       ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
       ...(undelete ? [undelete.next] : []),

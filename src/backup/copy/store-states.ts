@@ -86,7 +86,7 @@ async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: St
     ]
     return {
       name,
-      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${errorMessage(probe.error)}.`, next },
+      problem: { kind: 'unreachable', message: `Store ${name} can't be read: ${errorMessage(probe.error)}.`, next },
     }
   }
   const newest = probe.newest ? { backup: probe.newest.backup, finished: probe.newest.finished } : null
@@ -97,6 +97,6 @@ async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: St
     (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, missingBackupName).catch(() => false))
   )
     return { name, newest, problem: null }
-  const says = `Store ${name} lacks a good copy of the newest backup, ${missingBackupName}, which is in ${best.name}.`
-  return { name, newest, problem: { kind: 'behind', says, next: [suggest`fill the gap:  dcosctl backup copy`] } }
+  const message = `Store ${name} lacks a good copy of the newest backup, ${missingBackupName}, which is in ${best.name}.`
+  return { name, newest, problem: { kind: 'behind', message, next: [suggest`fill the gap:  dcosctl backup copy`] } }
 }

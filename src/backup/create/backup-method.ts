@@ -232,7 +232,7 @@ async function chooseBackupLockFallback(
   // The run waits longer for a session, so an outage is no reason for another lock.
   if (!isZookeeperRefusal(lockError)) return undefined
   if (backupMethod === 'api' && lockError instanceof ZookeeperRefusedError)
-    throw refusedError(`ZooKeeper can't be read through its port: ${lockError.message}.`, lockError.remedy)
+    throw refusedError(`ZooKeeper can't be read through its port: ${lockError.message}.`, lockError.suggestion)
   const diskProblem = findWhyDisksCannotBeLocked(ctx)
   if (diskProblem !== undefined) return { lockTarget: 'nothing', reason: `${lockError.message}, and ${diskProblem}` }
   const { masters: masterCount, reached } = await readDiskLocks(ctx)

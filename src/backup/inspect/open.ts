@@ -93,7 +93,12 @@ export async function readArchiveManifestInfo(archivePath: string): Promise<Arch
     return manifestEntry ? recordedOf(manifestEntry, archivePath, (await stat(archivePath)).size) : nothingRecorded
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error
-    return noted({ file: manifestFileName, offset: 0, expected: 'the manifest as it was written', saw: error.message })
+    return noted({
+      file: manifestFileName,
+      offset: 0,
+      expected: 'the manifest as it was written',
+      observed: error.message,
+    })
   }
 }
 
@@ -106,7 +111,7 @@ function recordedOf({ bytes, content }: Manifest['objects'][number], path: strin
       file: basename(path),
       offset: 0,
       expected: `${bytes} bytes, as ${manifestFileName} says`,
-      saw: `${size}`,
+      observed: `${size}`,
     })
   }
   return { fuzzEnd: content.kind === 'zookeeper-files' ? BigInt(content.fuzzEnd) : undefined, notes: [] }

@@ -15,8 +15,8 @@ import { alignColumns } from './columns.ts'
 import type { ZnodeSizeStats, ZnodeTreeStats } from './sizes.ts'
 import { subtreeMatcher } from './subtree.ts'
 
-const formatInspectionNote = ({ file, offset, expected, saw }: DamageNote): string =>
-  toPrintableLine(`${file}, byte ${offset}: expected ${expected}, saw ${saw}`)
+const formatInspectionNote = ({ file, offset, expected, observed }: DamageNote): string =>
+  toPrintableLine(`${file}, byte ${offset}: expected ${expected}, saw ${observed}`)
 
 function noteLines(damageNotes: readonly DamageNote[]): readonly string[] {
   return damageNotes.length === 0 ? [] : ['', 'Noted:', ...damageNotes.map(note => `  ${formatInspectionNote(note)}`)]

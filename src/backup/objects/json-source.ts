@@ -56,7 +56,7 @@ const leaders = {
  * 1.12).
  */
 async function assertStillLeader(client: HttpService): Promise<void> {
-  if ((await fetchMasterLeadershipAndRecovery(client)).standing === 'leading') return
+  if ((await fetchMasterLeadershipAndRecovery(client)).state === 'leading') return
   throw new NoLeaderError(`${client.label} stopped leading in the meantime`, suggest`find out more:  dcosctl check`)
 }
 

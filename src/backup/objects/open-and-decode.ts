@@ -117,7 +117,7 @@ export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, conte
       const clusterFileParseResult = parseClusterFile(String(await readStreamToBuffer(plainStream, maxTextBytes)))
       if ('file' in clusterFileParseResult) return
       throw new OperationError(
-        `it is no cluster file: ${clusterFileParseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
+        `it is no cluster file: ${clusterFileParseResult.findings.map(({ path, message }) => `${path} ${message}`).join('; ')}`,
       )
     }
     case 'known-hosts':

@@ -136,7 +136,7 @@ async function respectObjectLocks(
   return {
     decisions: retentionDecisions.map((decision, decisionIndex) => {
       const objectLockReason = describeObjectLocks([lockExpiries[decisionIndex]])
-      return objectLockReason === undefined ? decision : { ...decision, isKept: true, because: objectLockReason }
+      return objectLockReason === undefined ? decision : { ...decision, isKept: true, reason: objectLockReason }
     }),
     areLocksHidden: lockExpiries.includes('unknown'),
   }
@@ -173,11 +173,11 @@ function notesOnKept(listing: BackupListing, now: Date): readonly Suggestion[] {
 }
 
 export function formatPruneTable({ plan, decisions, takenAt, clockDependentBackups }: PrunePlan, now: Date): string {
-  const tableRows = decisions.map(({ backup: backupName, isKept, because }) => [
+  const tableRows = decisions.map(({ backup: backupName, isKept, reason }) => [
     isKept ? 'keep' : 'delete',
     backupName,
     formatAge(takenAt.get(backupName) ?? now, now, 1),
-    clockDependentBackups.has(backupName) ? `${because}; only if the store's clock agrees` : because,
+    clockDependentBackups.has(backupName) ? `${reason}; only if the store's clock agrees` : reason,
   ])
   // The name of a backup from before a restore is longer than the others.
   const columnWidths = [6, decisions.reduce((width, { backup }) => Math.max(width, backup.length), 0), 9]

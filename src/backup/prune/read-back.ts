@@ -103,7 +103,7 @@ export async function recheckReasonToKeepBackup(
     const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), asOfTime, unreadable)
     const decision = decisions.find(candidate => candidate.backup === backup)
     const problemReason = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
-    return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : problemReason }
+    return { reliedOn, reason: decision ? (decision.isKept ? decision.reason : undefined) : problemReason }
   }
   const findReasonToKeep = async (asOfTime: Date): Promise<string | undefined> => {
     for (;;) {

@@ -58,7 +58,7 @@ export function decideRetention(
   const decisionByBackup = new Map<string, RetentionDecision>(
     ruledBackups.map(one => [
       one.backup,
-      { backup: one.backup, isKept: true, because: `${findDoubt(one, rules.today)}` },
+      { backup: one.backup, isKept: true, reason: `${findDoubt(one, rules.today)}` },
     ]),
   )
   // Suspect backups expire too, but must not push out the others. So those are judged again, by themselves.
@@ -69,7 +69,7 @@ export function decideRetention(
   /** Marks a backup as kept. Returns true if it was not kept before. */
   const keep = (backupName: string, keepReason: string): boolean => {
     const isNewlyKept = decisionByBackup.get(backupName)?.isKept === false
-    if (isNewlyKept) decisionByBackup.set(backupName, { backup: backupName, isKept: true, because: keepReason })
+    if (isNewlyKept) decisionByBackup.set(backupName, { backup: backupName, isKept: true, reason: keepReason })
     return isNewlyKept
   }
   const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
@@ -99,7 +99,7 @@ export function decideRetention(
       const expiry = getExpiryOfBackupBeforeRestore(one)
       const doubt = findDoubt(one, rules.today)
       const because = `taken before a restore: kept until ${expiry.toISOString().slice(0, 10)}`
-      return { backup: one.backup, isKept: doubt !== undefined || expiry > now, because: doubt ?? because }
+      return { backup: one.backup, isKept: doubt !== undefined || expiry > now, reason: doubt ?? because }
     })
   return { decisions: [...decisionByBackup.values(), ...ofRestores], reliedOn: [...reliedOn] }
 }
@@ -117,7 +117,7 @@ export interface RetentionDecision {
   readonly backup: string
   readonly isKept: boolean
   /** The rules that keep the backup or, if none does, the reason why not. */
-  readonly because: string
+  readonly reason: string
 }
 
 /**
@@ -146,7 +146,7 @@ export function applyRetention<B extends DatedBackup>(
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
       const reasons = keepReasons.length > 0 ? keepReasons : ruleVerdicts.flatMap(({ not }) => not ?? [])
-      return { backup: backup.backup, isKept: keepReasons.length > 0, because: reasons.join('; ') }
+      return { backup: backup.backup, isKept: keepReasons.length > 0, reason: reasons.join('; ') }
     })
     .toReversed()
 }

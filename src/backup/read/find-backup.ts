@@ -53,7 +53,7 @@ export const noBackupError = (
   undeleteHint?: VersionedBucketUndeleteHint,
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup of ${cluster.name} in ${store.where}.${undeleteHint ? ` ${undeleteHint.says}` : ''}`,
+    what: `There is no backup of ${cluster.name} in ${store.where}.${undeleteHint ? ` ${undeleteHint.message}` : ''}`,
     state: 'Nothing was changed.',
     next: [...(undeleteHint ? [undeleteHint.next] : []), suggest`take a backup:  dcosctl backup`],
   })
@@ -90,7 +90,7 @@ export async function loadAssessedBackup(ctx: BackupStoreContext, name: string |
 
 const unusableBackupError = (store: Store, message: string, undeleteHint?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: undeleteHint ? `${message} ${undeleteHint.says}` : message,
+    what: undeleteHint ? `${message} ${undeleteHint.message}` : message,
     state: `Nothing was changed in ${store.where}.`,
     next: [suggest`see all backups:  dcosctl backup list`, ...(undeleteHint ? [undeleteHint.next] : [])],
   })

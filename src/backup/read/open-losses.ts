@@ -27,7 +27,7 @@ const owners = { znodes: 'ZooKeeper', apps: 'Marathon', jobs: 'Metronome' } as c
 const backUpAgain = suggest`or, if the data is back:  dcosctl backup`
 
 export interface DescribedLoss {
-  readonly says: string
+  readonly message: string
   readonly next: readonly Suggestion[]
 }
 
@@ -59,7 +59,7 @@ function describeLiveLoss(cluster: HasClusterKind, loss: SharpLoss, size: LiveSi
     : ''
   const bound = size.atLeast < size.atMost && !loss.isReplaced && !loss.units?.[0]?.lacks ? 'at most ' : ''
   return {
-    says: `${owners[loss.part]} has ${bound}${formatLoss(loss)}${zxidText}`,
+    message: `${owners[loss.part]} has ${bound}${formatLoss(loss)}${zxidText}`,
     next: suggestAboutLosses(cluster, [loss], { hasStartedAgain }),
   }
 }
@@ -84,7 +84,7 @@ export function describeSuspectBackups(
     ([backup, losses]) => `Backup ${backup} is suspect: it ${describeLosses(losses)}`,
   )
   return {
-    says: sentences.join('. '),
+    message: sentences.join('. '),
     next: [...suggestAboutLosses(cluster, openLosses), backUpAgain],
   }
 }
@@ -92,7 +92,7 @@ export function describeSuspectBackups(
 export function describeDoubtfulBackup(cluster: HasClusterKind, { doubts }: NormalSizes): DescribedLoss | undefined {
   const [first] = doubts
   if (!first) return undefined
-  return { says: formatDoubtful(first.foundIn, doubts), next: [...suggestAboutDoubts(cluster, doubts), backUpAgain] }
+  return { message: formatDoubtful(first.foundIn, doubts), next: [...suggestAboutDoubts(cluster, doubts), backUpAgain] }
 }
 
 /** A silent store or server must not hold up the cure of an outage. */

@@ -63,9 +63,14 @@ export function compareAgentsInLogAndRegistry(
   if (onlyInLog.length + onlyInRegistry.length === 0) return {}
   const hasNoCommonAgent = onlyInLog.length === log.agents.size && onlyInRegistry.length === leaderList.agents.size
   if (hasNoCommonAgent && log.agents.size > 0 && leaderList.agents.size > 0) {
-    const saw = `${log.agents.size} agents, none of them in ${leaderList.object}`
+    const observed = `${log.agents.size} agents, none of them in ${leaderList.object}`
     return {
-      finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${leaderList.agents.size} agents there` },
+      finding: {
+        object: log.object,
+        fault: 'contradicts',
+        observed,
+        expected: `the ${leaderList.agents.size} agents there`,
+      },
     }
   }
   const formatHosts = (agentEntries: readonly (readonly [string, string])[]) =>

@@ -170,7 +170,10 @@ async function drillEtcd(
   })
   if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }
   const goalText = 'an etcd with the keys of the backup'
-  return { etcdDrill, findings: [{ object: etcdObject.name, fault: 'differs', saw: etcdDrill.why, wanted: goalText }] }
+  return {
+    etcdDrill,
+    findings: [{ object: etcdObject.name, fault: 'differs', observed: etcdDrill.why, expected: goalText }],
+  }
 }
 
 /**
@@ -216,8 +219,13 @@ async function runDrill(
 
 function differencesIn(object: string, { problem, differences }: TrialRestoreResult): readonly DamagedObject[] {
   if (problem !== undefined)
-    return [{ object, fault: 'differs', saw: problem, wanted: 'a server with the state of the backup' }]
-  return differences.map(({ path, saw, wanted }) => ({ object, fault: 'differs', saw: `${path}: ${saw}`, wanted }))
+    return [{ object, fault: 'differs', observed: problem, expected: 'a server with the state of the backup' }]
+  return differences.map(({ path, observed, expected }) => ({
+    object,
+    fault: 'differs',
+    observed: `${path}: ${observed}`,
+    expected,
+  }))
 }
 
 const percent =

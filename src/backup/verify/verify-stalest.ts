@@ -85,7 +85,7 @@ async function findDamage(ctx: ClusterContext, store: Store, backup: string): Pr
     if (error.kind === 'archived') return undefined
     return new DcosctlError('CHECK_FAILED', {
       what: `Backup ${backup} can't be read: ${error.message}.`,
-      next: [error.remedy ?? [], suggest`try again:  dcosctl backup verify ${backup} --level stored`].flat(),
+      next: [error.suggestion ?? [], suggest`try again:  dcosctl backup verify ${backup} --level stored`].flat(),
     })
   }
 }

@@ -50,10 +50,10 @@ const describeEtcdDrill = (etcdDrillResult: EtcdDrillResult): string =>
     : `The snapshot of etcd was not tested ${etcdDrillResult.place}: ${toPrintableLine(etcdDrillResult.why)}.`
 
 function findingsTable({ findings, drilled: drillResult }: BackupVerificationResult): string {
-  const findingRows = findings.map(({ object: objectName, fault, saw, wanted }) => [
+  const findingRows = findings.map(({ object: objectName, fault, observed, expected }) => [
     objectName,
     fault,
-    toPrintableLine(`${saw}; expected ${wanted}`),
+    toPrintableLine(`${observed}; expected ${expected}`),
   ])
   const hiddenZnodeCount = drillResult ? drillResult.differing - drillResult.differences.length : 0
   const tableText = formatTable(['object', 'fault', 'seen'], findingRows, [30, 14], false)

@@ -9,7 +9,7 @@ export type TextEncoding = ReturnType<typeof getBOMEncoding>
 
 interface EncodingProblem {
   readonly line: number
-  readonly says: string
+  readonly message: string
 }
 
 export interface DecodedText {
@@ -30,7 +30,7 @@ export function decodeText(bytes: Buffer): DecodedText {
   const [text, encoding] = [legacyHookDecode(bytes), getBOMEncoding(bytes)]
   const problemAt = (character: string, cause: string) => ({
     line: text.slice(0, text.indexOf(character)).split('\n').length,
-    says: `${cause}; save the file as UTF-8`,
+    message: `${cause}; save the file as UTF-8`,
   })
   if (text.includes('\0'))
     return { text, encoding, problem: problemAt('\0', 'it has zero bytes, like UTF-16 without a byte-order mark') }
@@ -54,6 +54,6 @@ export const readTextFile = async (path: string, maxBytes: number): Promise<Deco
  */
 export async function readValidTextFile(path: string, maxBytes: number): Promise<string> {
   const { text, problem } = await readTextFile(path, maxBytes)
-  if (problem) throw new OperationError(`line ${problem.line}: ${problem.says}`)
+  if (problem) throw new OperationError(`line ${problem.line}: ${problem.message}`)
   return text
 }

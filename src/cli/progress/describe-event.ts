@@ -43,17 +43,20 @@ export function describeRunEvent(
     case 'brought-back':
       return at(event.part, partTitle => `+ ${partTitle}: ${describeEarlyClose(event)}`)
     case 'gate-unwell': {
-      const { saw, wanted } = event.verdict
-      return at(event.part, gateTitle => `? ${gateTitle}: ${stripNode(event.part, saw)} (expected: ${wanted})`)
+      const { observed, expected } = event.verdict
+      return at(event.part, gateTitle => `? ${gateTitle}: ${stripNode(event.part, observed)} (expected: ${expected})`)
     }
     case 'gate-passed': {
-      const { well: isHealthy, saw } = event.verdict
+      const { passed: isHealthy, observed } = event.verdict
       if (!isHealthy)
-        return at(event.part, title => `! ${title}: continued by your override, although ${stripNode(event.part, saw)}`)
-      return at(event.part, gateTitle => `+ ${appendDetailsToTitle(gateTitle, stripNode(event.part, saw))}`)
+        return at(
+          event.part,
+          title => `! ${title}: continued by your override, although ${stripNode(event.part, observed)}`,
+        )
+      return at(event.part, gateTitle => `+ ${appendDetailsToTitle(gateTitle, stripNode(event.part, observed))}`)
     }
     case 'lane-started':
-      return { nodeOrStage: event.node, text: `= starting: ${event.because}` }
+      return { nodeOrStage: event.node, text: `= starting: ${event.reason}` }
     case 'lane-finished':
       return { nodeOrStage: event.node, text: '= done' }
     case 'lane-stopped':
@@ -77,7 +80,7 @@ export function describeRunEvent(
     case 'run-finished':
       return toRunLevelDescription(
         event.behind
-          ? `! finished, but these have joined: ${event.behind.map(({ node, saw }) => `${node} ${saw}`).join('; ')}`
+          ? `! finished, but these have joined: ${event.behind.map(({ node, observed }) => `${node} ${observed}`).join('; ')}`
           : '+ finished',
       )
     case 'run-abandoned':

@@ -116,7 +116,8 @@ function laneRow(
       const outcome = wasLaneTouched(tracker.state, { node, parts }) ? 'has failed' : 'was not touched'
       return { mark: 'stopped', lines: [`${paddedName}  ${outcome}`], rows: [] }
     }
-    const gateObservation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
+    const gateObservation =
+      lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.observed : undefined
     return {
       mark: 'stopped',
       lines: [
@@ -125,7 +126,7 @@ function laneRow(
       rows: [],
     }
   }
-  const laneStartReason = lane.is === 'under-way' ? lane.because : ''
+  const laneStartReason = lane.is === 'under-way' ? lane.reason : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
   const currentPart = findCurrentPart(parts, tracker.lastPartByNode.get(rollingId)?.get(node), tracker)
   if (!currentPart) return { mark, lines: [`${paddedName}  starting: ${laneStartReason}`], rows: [] }

@@ -69,7 +69,7 @@ export function withLongWaitNotices(renderer: RunRenderer, writeText: WriteText,
       case 'gate-asked':
         Object.assign(enterPart(event.part, eventMs), {
           label: `waiting for "${labels.get(event.part)?.title}"`,
-          latestStatus: `${event.verdict.well ? 'healthy so far: ' : ''}${describeFinding(event.verdict)}`,
+          latestStatus: `${event.verdict.passed ? 'healthy so far: ' : ''}${describeFinding(event.verdict)}`,
         })
         break
       case 'waiting':

@@ -93,8 +93,8 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           return
         case 'gate-asked': {
           recordCurrentPart(event.part)
-          const { well, saw } = event.verdict
-          const statusText = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
+          const { passed, observed } = event.verdict
+          const statusText = passed ? `healthy so far: ${observed}` : `waiting: ${describeFinding(event.verdict)}`
           statusByPart.set(event.part, { text: statusText, reportedAtMs: eventMs, secondsToTimeout: event.secondsLeft })
           return
         }

@@ -130,7 +130,7 @@ function stepLines(stepPart: Step, mark: StatusMark, tracker: ProgressTracker, n
 function gateLines(gatePart: Gate, mark: StatusMark, tracker: ProgressTracker, nowMs: number): readonly string[] {
   const { id, title } = gatePart
   const gateState = getPartOrThrow(tracker.state.gates, id)
-  if (mark === 'done' && gateState.verdict) return [appendDetailsToTitle(title, gateState.verdict.saw)]
+  if (mark === 'done' && gateState.verdict) return [appendDetailsToTitle(title, gateState.verdict.observed)]
   return linesUnderWay(gatePart, mark, tracker, nowMs)
 }
 

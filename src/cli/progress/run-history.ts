@@ -48,7 +48,7 @@ export function buildRunTimeline(startEvent: Started, journalEvents: readonly Jo
   const pauses: RunPause[] = []
   const slowChecks: SlowCheck[] = []
   const startMsByStep = new Map<PartId, number>()
-  const openGates = new Map<PartId, { readonly startMs: number; readonly saw: string }>()
+  const openGates = new Map<PartId, { readonly startMs: number; readonly observed: string }>()
   let firstTryPassCount = 0
   let lastStop: { readonly stopReason: RunStopReason; readonly timeMs: number } | undefined
   let lastEventMs = Date.parse(startEvent.at)
@@ -70,7 +70,12 @@ export function buildRunTimeline(startEvent: Started, journalEvents: readonly Jo
     const gateWait = openGates.get(partId)
     if (gateWait) addSpan(partId, outcome === 'passed' ? 'waiting' : 'failed', gateWait.startMs, gateEndMs)
     const waitSeconds = (gateEndMs - (gateWait?.startMs ?? gateEndMs)) / 1000
-    slowChecks.push({ ...getLabel(partId), lastObservation: lastSeenText ?? gateWait?.saw ?? '', waitSeconds, outcome })
+    slowChecks.push({
+      ...getLabel(partId),
+      lastObservation: lastSeenText ?? gateWait?.observed ?? '',
+      waitSeconds,
+      outcome,
+    })
     openGates.delete(partId)
   }
   const endOpenGates = (gateEndMs: number) => {
@@ -95,11 +100,14 @@ export function buildRunTimeline(startEvent: Started, journalEvents: readonly Jo
         endStep(event.part, 'failed', eventMs)
         break
       case 'gate-unwell':
-        openGates.set(event.part, { startMs: openGates.get(event.part)?.startMs ?? eventMs, saw: event.verdict.saw })
+        openGates.set(event.part, {
+          startMs: openGates.get(event.part)?.startMs ?? eventMs,
+          observed: event.verdict.observed,
+        })
         break
       case 'gate-passed':
-        if (!event.verdict.well) endGate(event.part, 'overridden', eventMs, event.verdict.saw)
-        else if (openGates.has(event.part)) endGate(event.part, 'passed', eventMs, event.verdict.saw)
+        if (!event.verdict.passed) endGate(event.part, 'overridden', eventMs, event.verdict.observed)
+        else if (openGates.has(event.part)) endGate(event.part, 'passed', eventMs, event.verdict.observed)
         else firstTryPassCount++
         break
       case 'lane-finished': {

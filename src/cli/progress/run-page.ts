@@ -60,8 +60,8 @@ const orNone = (rows: readonly unknown[], tableHtml: Html): Html => (rows.length
 function stopBox({ status }: RunState): Html {
   if (status.is === 'abandoned') return html`<div class="box bad">${status.by} gave up the run: ${status.reason}</div>`
   if (status.is !== 'paused' && status.is !== 'failed') return html``
-  const { reason, remedy } = status.stop
-  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${toStoredSuggestion(remedy)}</p>` : ''}</div>`
+  const { reason, suggestion } = status.stop
+  return html`<div class="box bad"><p>${reason}</p>${suggestion ? html`<p>${toStoredSuggestion(suggestion)}</p>` : ''}</div>`
 }
 
 const notStarted = ({ rollings: rollingStates }: RunState): readonly string[] =>

@@ -17,7 +17,9 @@ export const describeEarlyClose = ({
 export function findWarning(event: TimestampedRunEvent): string | undefined {
   switch (event.event) {
     case 'gate-passed':
-      return event.verdict.well ? event.verdict.warning : `continued by your override, although ${event.verdict.saw}`
+      return event.verdict.passed
+        ? event.verdict.warning
+        : `continued by your override, although ${event.verdict.observed}`
     case 'brought-back':
       return describeEarlyClose(event)
     case 'said':

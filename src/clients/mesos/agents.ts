@@ -48,7 +48,7 @@ export interface MesosAgent {
   readonly address: string
   /** What it calls itself. With its address, that is its machine in a maintenance schedule. */
   readonly hostname?: string | undefined
-  readonly standing: AgentStatus
+  readonly state: AgentStatus
   /** When its drain began. Only the leader that got the order knows it. */
   readonly drainedSince?: string | undefined
   /** The agent's Mesos version. */
@@ -77,7 +77,7 @@ export async function fetchRegisteredAgents(master: HttpService): Promise<readon
         ? new Date(listedAgent.estimated_drain_start_time_seconds * 1000).toISOString()
         : undefined,
       version: listedAgent.version,
-      standing: standingOf(listedAgent),
+      state: standingOf(listedAgent),
       utilization: usedOf(listedAgent),
     })),
     ...awaitedAgents
@@ -86,7 +86,7 @@ export async function fetchRegisteredAgents(master: HttpService): Promise<readon
         id,
         address: hostname,
         utilization: null,
-        standing: deactivatedAgentIds.has(id) ? ('deactivated' as const) : ('not active' as const),
+        state: deactivatedAgentIds.has(id) ? ('deactivated' as const) : ('not active' as const),
       })),
   ]
 }

@@ -50,7 +50,7 @@ export const fetchSubscribedRoles = async (leader: HttpService): Promise<Readonl
 export interface OfferObstacle {
   readonly kind: 'quota' | 'guarantee' | 'held'
   readonly reason: string
-  readonly remedy: string
+  readonly suggestion: string
 }
 
 export interface OfferRequest {
@@ -112,7 +112,7 @@ export function findOfferObstacle(
       return {
         kind: 'guarantee',
         reason: `Mesos keeps ${describeShare(aboveGuarantees)} back for the quota that is guaranteed to the role ${formatTakers(guarantees)}`,
-        remedy: `lower the guarantee of the role ${formatTakers(guarantees)} in Mesos, or add agents`,
+        suggestion: `lower the guarantee of the role ${formatTakers(guarantees)} in Mesos, or add agents`,
       }
 
     const holders = summary
@@ -124,7 +124,7 @@ export function findOfferObstacle(
       return {
         kind: 'held',
         reason: `the framework ${formatTakers(holders)} holds ${describeShare(unoffered)} as offers, and does not answer them`,
-        remedy: `restart or stop the scheduler of ${formatTakers(holders)}, which gives its offers back`,
+        suggestion: `restart or stop the scheduler of ${formatTakers(holders)}, which gives its offers back`,
       }
   }
   return undefined
@@ -156,7 +156,7 @@ function findReachedLimit(ownRoles: readonly RoleWithQuota[], needs: readonly Ne
       return {
         kind: 'quota',
         reason: `the role ${role} uses ${used} ${units[name]} of its quota of ${most}, and an instance needs ${amount}`,
-        remedy: `raise the quota of the role ${role} in Mesos, or scale down its other apps`,
+        suggestion: `raise the quota of the role ${role} in Mesos, or scale down its other apps`,
       }
     }
   return undefined

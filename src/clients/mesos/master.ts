@@ -15,7 +15,7 @@ export const mesosMasterPort = 5050
 type LeadershipState = 'standby' | 'leading' | 'elected-not-recovered'
 
 export interface MasterHealth {
-  readonly standing: LeadershipState
+  readonly state: LeadershipState
   /** `registrar/log/recovered`: this replica of the registry's log is VOTING. */
   readonly recovered: boolean
   /** Also true without an overlay network. */
@@ -47,7 +47,7 @@ export async function fetchMasterLeadershipAndRecovery(master: HttpService, wasL
   const isElected = metrics['master/elected'] === 1
   const isLeading = isElected && (metrics['registrar/registry_size_bytes'] ?? 0) > 0
   return {
-    standing: isLeading ? 'leading' : isElected ? 'elected-not-recovered' : 'standby',
+    state: isLeading ? 'leading' : isElected ? 'elected-not-recovered' : 'standby',
     recovered: metrics['registrar/log/recovered'] === 1,
     hasOverlayLogRecovered: getOverlayLogRecoveredMetric(metrics) !== 0,
     logMemberCount: metrics['registrar/log/ensemble_size'],

@@ -158,7 +158,7 @@ export function loadSshHostSettings(host: string, ssh: SshSettings): Promise<Ssh
 const noRouteError = (nodeOrHostName: string, error: unknown): UnsupportedSshSettingError =>
   new UnsupportedSshSettingError(nodeOrHostName, {
     what: `can't find a way to reach ${nodeOrHostName}: ${errorMessage(error)}`,
-    next: error instanceof SshConfigLineError ? [error.remedy] : [],
+    next: error instanceof SshConfigLineError ? [error.suggestion] : [],
     cause: error,
   })
 

@@ -36,7 +36,7 @@ export function applyMemberEdit(
 export function parseMembers(fileText: string): readonly EnsembleMember[] {
   const parseResult = parseClusterFile(fileText)
   if ('findings' in parseResult)
-    throw new OperationError(parseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; '))
+    throw new OperationError(parseResult.findings.map(({ path, message }) => `${path} ${message}`).join('; '))
   const { members = [] } = parseResult.file
   return members
 }

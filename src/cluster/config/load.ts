@@ -26,7 +26,7 @@ import { type ClusterFile, clusterFileSchema, connectionStringFileSchema, ensemb
 export interface ConfigProblem {
   readonly line: number
   readonly path: string
-  readonly says: string
+  readonly message: string
 }
 
 interface ValueProblem {
@@ -41,17 +41,19 @@ type ParseResult =
 /** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
 export function parseClusterFile(fileText: string): ParseResult {
   const sizeProblem = findConfigTooLargeProblem(fileText)
-  if (sizeProblem !== undefined) return { findings: [{ line: 1, path: '', says: sizeProblem }] }
+  if (sizeProblem !== undefined) return { findings: [{ line: 1, path: '', message: sizeProblem }] }
   const yamlDoc = parseYamlWithLocations(fileText)
   if ('problems' in yamlDoc) {
     const yamlProblems = yamlDoc.problems.map(syntaxError => ({ path: '', ...syntaxError }))
-    return { findings: truncateProblemList(yamlProblems, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+    return {
+      findings: truncateProblemList(yamlProblems, count => ({ line: 1, path: '', message: `and ${count} more` })),
+    }
   }
-  if (yamlDoc.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
+  if (yamlDoc.value === null) return { findings: [{ line: 1, path: '', message: 'the file is empty' }] }
   const toLocatedProblem = (valuePath: ValuePath, message: string): ConfigProblem => ({
     line: yamlDoc.lineOf(valuePath),
     path: formatValuePath(valuePath),
-    says: message,
+    message,
   })
   const masterCountProblem = findTooManyMastersProblem(yamlDoc.value)
   if (masterCountProblem !== undefined) return { findings: [toLocatedProblem(['masters'], masterCountProblem)] }
@@ -183,7 +185,8 @@ export async function loadClusterFile(
   )
 }
 
-const formatProblem = ({ line, path, says }: ConfigProblem): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
+const formatProblem = ({ line, path, message }: ConfigProblem): string =>
+  `line ${line}: ${path ? `${path} ` : ''}${message}`
 
 /** The size limit of a cluster file. Ten thousand agents with names and addresses take 2 MB. */
 const maxBytes = 16 * 1024 * 1024

@@ -57,7 +57,7 @@ export async function changeMasterAddresses(
   const newFileParseResult = parseClusterFile(newFileText)
   if ('findings' in newFileParseResult)
     throw usageError(
-      `With --new-address, the cluster file is wrong: ${newFileParseResult.findings.map(problem => `${problem.path} ${problem.says}`).join('; ')}.`,
+      `With --new-address, the cluster file is wrong: ${newFileParseResult.findings.map(problem => `${problem.path} ${problem.message}`).join('; ')}.`,
     )
   const oldAddresses = addressChanges.map(({ from }) => from)
   const { masters, ...otherSettings } = newFileParseResult.file

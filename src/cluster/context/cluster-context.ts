@@ -198,4 +198,4 @@ async function queryExhibitorOverTls(
 }
 
 /** The code that carries out one kind of step. */
-export type ActionHandler<D extends Action['do'], R = string> = EngineActionHandler<ActionOf<D>, ClusterContext, R>
+export type ActionHandler<D extends Action['type'], R = string> = EngineActionHandler<ActionOf<D>, ClusterContext, R>

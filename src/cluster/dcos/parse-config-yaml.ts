@@ -17,7 +17,7 @@ export function parseDcosSettings(configYamlBytes: Buffer): DcosSettings {
     const { text, encoding, problem } = decodeText(configYamlBytes)
     if (encoding?.startsWith('utf-16'))
       throw new OperationError("it is UTF-16, which the installer can't read; save the file as UTF-8")
-    if (problem) throw new YamlSyntaxError(problem.line, problem.says)
+    if (problem) throw new YamlSyntaxError(problem.line, problem.message)
     const { value: rootValue } = loadLikePyYaml(text)
     if (!(rootValue instanceof Map)) throw new OperationError('it contains no settings')
     return new Map([...rootValue].map(([key, yamlValue]) => [toJsonKey(key, yamlValue.line), toSetting(yamlValue)]))

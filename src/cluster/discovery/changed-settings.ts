@@ -29,7 +29,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   if (faults[0])
     return {
       summary: summarize(faults.map(({ name, reason }) => [name, reason])),
-      suggestions: [faults[0].remedy, suggest`then look again:  dcosctl status`],
+      suggestions: [faults[0].suggestion, suggest`then look again:  dcosctl status`],
       isFault: true,
     }
   const changedMembers = members.flatMap(member => {

@@ -136,7 +136,7 @@ export async function discoverDespiteMissingLeaders(ctxWithAllMasters: ClusterCo
     listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
       const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
       const health = await getMasterHealth(ctx, name).catch(noteFailure('mesos'))
-      return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathonLeader?.node === name) }
+      return { name, version, leads: listServicesLedByMaster(mode, health?.state, marathonLeader?.node === name) }
     }),
   )
   const hasLeader = (service: ServiceWithLeader) => masters.some(master => master.leads.includes(service))

@@ -59,9 +59,9 @@ const discoverMasters = (
 
 async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFacts[]> {
   const namedAgents = await discoverAgents(ctx)
-  const agentFacts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, standing }) => {
+  const agentFacts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, state }) => {
     const agentDcosVersion = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
-    return { name, address, id, standing, version: agentDcosVersion }
+    return { name, address, id, state, version: agentDcosVersion }
   })
   return agentFacts.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }

@@ -102,7 +102,7 @@ export async function surveyElection(
     Promise.all(ctx.file.masters.map(fetchCandidate)),
   ])
   const knownAgents = sample.agents.filter(({ address }) => isIPv4(address))
-  const activeAgents = knownAgents.filter(({ standing }) => standing === 'active')
+  const activeAgents = knownAgents.filter(({ state }) => state === 'active')
   // If none is active, a leader that can't reach them may be why.
   const liveAgents = activeAgents.length > 0 ? activeAgents : knownAgents
   const agents = liveAgents.filter((_, index) => index % Math.max(1, Math.ceil(liveAgents.length / maxAgents)) === 0)

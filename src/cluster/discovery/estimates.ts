@@ -48,7 +48,7 @@ function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan
 function describeWork(plan: Pick<Plan, 'stages'>, rollingPartId: PartId): string {
   const laneParts = listRollingParts(plan).find(({ id }) => id === rollingPartId)?.lanes[0]?.parts ?? []
   const firstLaneActions = listLaneSteps({ parts: laneParts }).map(({ action }) => action)
-  return JSON.stringify(firstLaneActions, ['do', 'command', 'onlyIfNeeded'])
+  return JSON.stringify(firstLaneActions, ['type', 'command', 'onlyIfNeeded'])
 }
 
 type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>

@@ -33,7 +33,7 @@ export async function findLeadersByMaster(
         marathonLeaderPromise,
       ])
       const isMarathonLeader = marathonLeaderAddress === ctx.nodes.get(masterName)?.address
-      return [masterName, listServicesLedByMaster(zookeeperState?.mode, mesosHealth?.standing, isMarathonLeader)]
+      return [masterName, listServicesLedByMaster(zookeeperState?.mode, mesosHealth?.state, isMarathonLeader)]
     }),
   )
   return new Map(ledServicesPerMaster)
@@ -45,7 +45,7 @@ export async function findLeadersByMaster(
  */
 export function listServicesLedByMaster(
   zookeeperMode: ZookeeperServerState['mode'] | undefined,
-  mesosLeadershipState: MasterHealth['standing'] | undefined,
+  mesosLeadershipState: MasterHealth['state'] | undefined,
   isMarathonLeader: boolean,
 ): readonly ServiceWithLeader[] {
   const ledServices: ServiceWithLeader[] = []

@@ -29,7 +29,7 @@ export async function assessWhetherLostAgentCanReturn(
   const registeredAgent = agents.find(candidate => candidate.id === id)
   // Mesos keeps a disconnected agent registered for minutes, and for ten more after each change of leader.
   const isDisconnected =
-    registeredAgent && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.standing === 'not active')
+    registeredAgent && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.state === 'not active')
   if (registeredAgent && !isDisconnected)
     return { kind: 'alive', why: `it is registered (${registeredAgent.hostname})` }
   if (gone.some(goneAgent => goneAgent.id === id)) return { kind: 'marked-gone' }
@@ -49,7 +49,7 @@ export async function assessWhetherLostAgentCanReturn(
 /** Agents of the cluster file that are not active in Mesos. */
 async function listInactiveHosts(ctx: ClusterContext): Promise<readonly AgentHost[]> {
   const { agents } = await fetchAgents(ctx)
-  const activeAddresses = new Set(agents.filter(({ standing }) => standing === 'active').map(({ address }) => address))
+  const activeAddresses = new Set(agents.filter(({ state }) => state === 'active').map(({ address }) => address))
   return Object.keys(ctx.file.nodes)
     .filter(agentIp => !activeAddresses.has(agentIp))
     .map(address => ({ address, node: getAgentName(ctx, { address, id: address }) }))

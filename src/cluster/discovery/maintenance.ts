@@ -13,7 +13,7 @@ export interface AgentInMaintenance {
   readonly node: NodeName
   readonly address: string
   /** How to end the maintenance. The agent then joins by itself. */
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 /** Returns a command that also works while a run holds the lock. */
@@ -38,7 +38,7 @@ export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<read
     const node = getAgentName(ctx, { address: machineAddress, id: machineAddress })
     const body = JSON.stringify([{ hostname: hostname && sanitizeName(hostname), ip: ip && sanitizeName(ip) }])
     const upCmd = buildPostToMesosCommand(ctx, mesosLeader, '/machine/up', body)
-    return { node, address: machineAddress, remedy: suggest`when ${node} is ready, end its maintenance:  ${upCmd}` }
+    return { node, address: machineAddress, suggestion: suggest`when ${node} is ready, end its maintenance:  ${upCmd}` }
   })
 }
 
@@ -47,5 +47,8 @@ export async function assertNotInMaintenance(ctx: ClusterContext, nodes: readonl
   const blocked =
     nodes.length === 0 ? undefined : (await findAgentsInMaintenance(ctx)).find(({ node }) => nodes.includes(node))
   if (blocked)
-    throw refusedError(`${blocked.node} is down for maintenance, and Mesos refuses it until that ends.`, blocked.remedy)
+    throw refusedError(
+      `${blocked.node} is down for maintenance, and Mesos refuses it until that ends.`,
+      blocked.suggestion,
+    )
 }

@@ -16,7 +16,7 @@ export const getMasterHealth = shareInSurvey(
     const leadingByNode = getLeadingByNode(ctx)
     const master = createNodeServiceHttpClient(ctx, node, 'mesos')
     const health = await fetchMasterLeadershipAndRecovery(master, leadingByNode.get(node))
-    leadingByNode.set(node, health.standing === 'leading')
+    leadingByNode.set(node, health.state === 'leading')
     return health
   }, 500),
 )

@@ -37,7 +37,7 @@ const leaderTexts = {
 const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; health: MasterHealth }> =>
   findLeader(ctx, {
     queryNode: async masterName => ({ name: masterName, health: await getMasterHealth(ctx, masterName) }),
-    isLeader: ({ health }) => health.standing === 'leading',
+    isLeader: ({ health }) => health.state === 'leading',
     ...leaderTexts,
   })
 
@@ -77,7 +77,7 @@ export async function fetchAgentStatus(ctx: ClusterContext, planned: PlannedAgen
   }
   const { mesos, agents } = (await waitForHeadStart(listingOfLast)) ?? (await raceWithLeader())
   const agent = findAgentOnMachine(ctx, agents, planned)
-  return { mesos, id: agent?.id ?? planned.id, agentStatus: agent?.standing }
+  return { mesos, id: agent?.id ?? planned.id, agentStatus: agent?.state }
 }
 
 /**

@@ -15,7 +15,7 @@ export interface AppWithoutOffers {
   readonly appId: string
   /** Such as `/web gets no offers: the role …`. */
   readonly why: string
-  readonly remedy: string
+  readonly suggestion: string
 }
 
 /** A healthy scheduler has answered an offer by then. */
@@ -53,9 +53,9 @@ async function askAllocator(ctx: ClusterContext, appIds: readonly string[]): Pro
   const second = first.some(obstacle => obstacle?.kind === 'held') ? await pause(offerAnswerMs).then(look) : first
   return waiting.flatMap(({ id: appId }, index) => {
     const obstacle = second[index]
-    if (!obstacle || obstacle.remedy !== first[index]?.remedy) return []
+    if (!obstacle || obstacle.suggestion !== first[index]?.suggestion) return []
     const why = toSingleLine(`${appId} gets no offers: ${obstacle.reason}`)
-    return { appId, why, remedy: toSingleLine(obstacle.remedy) }
+    return { appId, why, suggestion: toSingleLine(obstacle.suggestion) }
   })
 }
 
@@ -63,7 +63,7 @@ async function askAllocator(ctx: ClusterContext, appIds: readonly string[]): Pro
 export async function explainWaitingDeployments(
   ctx: ClusterContext,
   deployments: readonly MarathonDeployment[],
-): Promise<readonly { readonly id: string; readonly waitReason: string; readonly remedy?: string }[]> {
+): Promise<readonly { readonly id: string; readonly waitReason: string; readonly suggestion?: string }[]> {
   const [withoutOffers, ofMarathon] = await Promise.all([
     findAppsWithoutOffers(ctx, deployments.flatMap(listAffectedIds)),
     findMarathonLeader(ctx).then(
@@ -74,6 +74,6 @@ export async function explainWaitingDeployments(
   return deployments.flatMap(deployment => {
     const app = withoutOffers.find(({ appId }) => listAffectedIds(deployment).includes(appId))
     if (!app) return ofMarathon.filter(({ id }) => id === deployment.id)
-    return [{ id: deployment.id, waitReason: app.why, remedy: app.remedy }]
+    return [{ id: deployment.id, waitReason: app.why, suggestion: app.suggestion }]
   })
 }

@@ -57,7 +57,7 @@ async function compareWithHealthyPeer(
   const masterNames = listMasterNames(ctx)
   const candidatePeers = masterNames.includes(node)
     ? masterNames
-    : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
+    : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, state }) => (state === 'active' ? [name] : []))
   const peerQueries = candidatePeers
     .filter(candidateName => candidateName !== node && mayBePeer(candidateName))
     .slice(0, maxPeersToQuery)

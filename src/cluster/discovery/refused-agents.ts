@@ -20,7 +20,7 @@ export interface RefusedAgent {
   readonly node: NodeName
   readonly why: string
   /** A suggestion for getting the agent to join again. */
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 /**
@@ -57,14 +57,14 @@ export async function findRefusedAgents(
     const goneAgent = gone.find(({ id }) => id === disk?.id)
     if (disk && goneAgent) {
       const markedGoneReason = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
-      const remedy = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latestLink}`)}`
-      return [{ node, why: markedGoneReason, remedy }]
+      const suggestion = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latestLink}`)}`
+      return [{ node, why: markedGoneReason, suggestion }]
     }
     if (disk?.refusal === undefined) return []
     const mayBeResourceChange = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
     const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResourceChange && agentSettingsFiles.resources)
     const undoChangeSuggestion = suggest`on ${node}, undo that change:  sudo vi ${files}`
-    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy: undoChangeSuggestion }]
+    return [{ node, why: `${node} does not start: "${disk.refusal}"`, suggestion: undoChangeSuggestion }]
   })
 }
 

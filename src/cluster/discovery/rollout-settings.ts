@@ -36,7 +36,7 @@ export async function discoverServices(ctx: ClusterContext): Promise<FirstLook> 
  */
 export async function discoverRolloutSettings(
   ctx: ClusterContext,
-  agents: readonly { readonly name: NodeName; readonly standing: AgentStatus }[],
+  agents: readonly { readonly name: NodeName; readonly state: AgentStatus }[],
   { look, endsTasks = false }: { readonly look?: FirstLook | undefined; readonly endsTasks?: boolean } = {},
 ): Promise<RolloutSettings> {
   const [{ services, ledger }, zones] = await Promise.all([look ?? discoverServices(ctx), discoverZones(ctx, agents)])

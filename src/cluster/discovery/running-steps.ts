@@ -73,10 +73,10 @@ export async function checkNoRunningSteps(
     const observedText = formatShortList(steps.map(formatRunningStep), '; ')
     const names = steps.map(({ node, run, part }) => `${part} of run ${run} still runs on ${node}`)
     return {
-      well: false,
-      saw: observedText,
-      wanted: expectedText,
-      remedy: runningStepsSuggestion,
+      passed: false,
+      observed: observedText,
+      expected: expectedText,
+      suggestion: runningStepsSuggestion,
       ...atThisGate(names),
     }
   }
@@ -85,5 +85,5 @@ export async function checkNoRunningSteps(
     node,
     message: `can't tell whether a step runs on ${node}: ${reason}`,
   }))
-  return { well: false, unknown: true, saw: formatNodeProblems(unaskedNodeProblems), wanted: expectedText }
+  return { passed: false, unknown: true, observed: formatNodeProblems(unaskedNodeProblems), expected: expectedText }
 }

@@ -21,7 +21,7 @@ export async function sampleAgents(ctx: ClusterContext) {
   const undrainedAgents = allAgents.filter(agent => !isAgentDeactivated(agent))
   if (undrainedAgents.length <= maxSampledAgents) return { agents: undrainedAgents, drained }
   const byMesosVersion = Map.groupBy(
-    undrainedAgents.filter(({ standing }) => standing === 'active'),
+    undrainedAgents.filter(({ state }) => state === 'active'),
     ({ version }) => version,
   )
   const countPerVersion = Math.ceil(maxSampledAgents / Math.max(1, byMesosVersion.size))

@@ -86,10 +86,8 @@ export async function fetchTaskSnapshot(ctx: ClusterContext, run?: RunKnowledge)
   const serving = new Set(running.map(({ name }) => name).filter(name => !doubts.has(name)))
 
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
-  const absentNodes = new Set(
-    agents.flatMap(agent => (agent.standing === 'not active' ? getAgentName(ctx, agent) : [])),
-  )
-  for (const agent of agents) if (agent.standing !== 'not active') absentNodes.delete(getAgentName(ctx, agent))
+  const absentNodes = new Set(agents.flatMap(agent => (agent.state === 'not active' ? getAgentName(ctx, agent) : [])))
+  for (const agent of agents) if (agent.state !== 'not active') absentNodes.delete(getAgentName(ctx, agent))
   const cutOff = new Set(running.flatMap(({ name, node }) => (absentNodes.has(node) && serving.has(name) ? name : [])))
 
   const now = Date.now() / 1000
@@ -167,7 +165,7 @@ async function fetchForgottenTasks(
   const byNode = Map.groupBy(forgotten, ({ node }) => node)
   const asked = agents
     .map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
-    .filter(({ name, standing }) => byNode.has(name) && standing !== 'not active')
+    .filter(({ name, state }) => byNode.has(name) && state !== 'not active')
   ctx.addAgents(asked)
   const found = await mapParallel(asked, maxParallelNodes, async ({ name: node }) => {
     const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)

@@ -54,7 +54,7 @@ export async function findUnreachableAgents(
     return {
       ...lostAgent,
       host: { node: lostAgentName, address: hostAddress },
-      newId: agents.find(mesosAgent => mesosAgent.standing === 'active' && mesosAgent.address === hostAddress)?.id,
+      newId: agents.find(mesosAgent => mesosAgent.state === 'active' && mesosAgent.address === hostAddress)?.id,
     }
   })
 }
@@ -137,7 +137,7 @@ type AddressesById = ReadonlyMap<string, string>
 
 const agentList = z.array(z.object({ node: z.string(), address: z.string(), id: z.string() }))
 const plannedAgents = z.object({
-  ask: z.literal('as-before'),
+  type: z.literal('as-before'),
   baseline: z.object({ agents: agentList, otherAgents: agentList.default([]) }),
 })
 

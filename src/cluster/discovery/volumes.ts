@@ -56,7 +56,7 @@ export async function fetchVolumes(ctx: ClusterContext): Promise<AgentVolumes> {
   const agentById = new Map(agents.map(agent => [agent.id, agent]))
   const unreachable = unreachableCount === 0 ? [] : await findUnreachableAgents(ctx)
   return {
-    activeCount: agents.filter(({ standing }) => standing === 'active').length,
+    activeCount: agents.filter(({ state }) => state === 'active').length,
     volumes: reserving.flatMap(({ id, hostname, resources }) => {
       const agent = agentById.get(id)
       const node = agent?.name ?? getAgentName(ctx, { id, address: hostname })

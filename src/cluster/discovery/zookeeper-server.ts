@@ -128,7 +128,7 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
   if (tlsRefusal)
     return new ZookeeperUnaskableError(node, {
       what: `ZooKeeper on ${node} can't be asked: ${tlsRefusal.message}`,
-      next: [tlsRefusal.remedy],
+      next: [tlsRefusal.suggestion],
     })
   if (error instanceof FourLetterWordRefusedError)
     return new NodeError(node, {

@@ -7,7 +7,7 @@ import type { ZookeeperSetup } from './installation.ts'
 export interface MemberFault {
   readonly kind: 'no-peers' | 'myid'
   readonly reason: string
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 /** True if the server was started, or will be, with no other member in its list. It then serves a tree of its own. */
@@ -29,10 +29,10 @@ export function findMemberFault(
     return {
       kind: 'no-peers',
       reason: describeMissingPeers(setup),
-      remedy: suggest`put the server lines back, but don't restart it; see what has changed:  dcosctl node diff ${name}`,
+      suggestion: suggest`put the server lines back, but don't restart it; see what has changed:  dcosctl node diff ${name}`,
     }
   if (setup?.myidProblem === undefined) return undefined
   const writeText = `write ${id} into ${dataDir}/myid on ${name}, as ${runAs}`
-  const remedy = setup.myid === undefined ? `if its disk is not mounted, mount it; else ${writeText}` : writeText
-  return { kind: 'myid', reason: setup.myidProblem, remedy }
+  const suggestion = setup.myid === undefined ? `if its disk is not mounted, mount it; else ${writeText}` : writeText
+  return { kind: 'myid', reason: setup.myidProblem, suggestion }
 }

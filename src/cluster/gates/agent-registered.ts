@@ -36,48 +36,59 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
   const expectedText = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
   const registeredAgent = findAgentOnMachine(ctx, agents, { node, id })
-  if (!registeredAgent || registeredAgent.standing === 'not active') {
+  if (!registeredAgent || registeredAgent.state === 'not active') {
     return {
-      well: false,
-      saw: `${node} is ${registeredAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
-      wanted: expectedText,
+      passed: false,
+      observed: `${node} is ${registeredAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
+      expected: expectedText,
       ...atThisGate([`${node} is not active`]),
-      remedy: suggestUnitRestart(node, 'agent'),
+      suggestion: suggestUnitRestart(node, 'agent'),
     }
   }
   // Mesos doesn't say whether a drained agent is running.
   if ((asksAgent || isAgentDeactivated(registeredAgent)) && !(await doesAgentAnswer(ctx, node)))
     return {
-      well: false,
-      saw: `Mesos lists ${node}, but its agent does not answer`,
-      wanted: expectedText,
-      remedy: suggestUnitRestart(node, 'agent'),
+      passed: false,
+      observed: `Mesos lists ${node}, but its agent does not answer`,
+      expected: expectedText,
+      suggestion: suggestUnitRestart(node, 'agent'),
     }
   resetAgentUnreachableTimer(ctx, node)
-  if (registeredAgent.id === id) return { well: true, saw: `${registeredAgent.standing}, ${id}`, wanted: expectedText }
+  if (registeredAgent.id === id)
+    return { passed: true, observed: `${registeredAgent.state}, ${id}`, expected: expectedText }
   return {
-    well: false,
-    saw: `${node} is ${registeredAgent.standing}, but with the new id ${registeredAgent.id}: any tasks that it ran are lost`,
+    passed: false,
+    observed: `${node} is ${registeredAgent.state}, but with the new id ${registeredAgent.id}: any tasks that it ran are lost`,
     differences: [nameNewId(node, registeredAgent.id)],
-    wanted: expectedText,
-    remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
+    expected: expectedText,
+    suggestion: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }
 }
 
 /** Passes once Mesos lists a reinstalled agent by the id on its disk, and by no other. */
 export const agentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
-  const wanted = 'registered with the id on its disk'
+  const expected = 'registered with the id on its disk'
   const agentIdOnDisk = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
   ).trim()
   const registrationsOfNode = (await fetchAgents(ctx)).agents.filter(listed => getAgentName(ctx, listed) === node)
-  const agentStanding = registrationsOfNode.find(listed => listed.id === agentIdOnDisk)?.standing ?? 'not registered'
+  const agentStanding = registrationsOfNode.find(listed => listed.id === agentIdOnDisk)?.state ?? 'not registered'
   if (agentStanding === 'not registered' || agentStanding === 'not active')
-    return { well: false, saw: `${node} is ${agentStanding}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
+    return {
+      passed: false,
+      observed: `${node} is ${agentStanding}`,
+      expected,
+      suggestion: suggest`find the cause:  dcosctl status`,
+    }
   const oldIdAgent = registrationsOfNode.find(registration => registration.id !== agentIdOnDisk)
-  if (!oldIdAgent) return { well: true, saw: `${agentStanding}, ${agentIdOnDisk}`, wanted }
-  const remedy = 'wait: Mesos gives up on it within ten minutes'
-  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${oldIdAgent.id}`, wanted, remedy }
+  if (!oldIdAgent) return { passed: true, observed: `${agentStanding}, ${agentIdOnDisk}`, expected }
+  const suggestion = 'wait: Mesos gives up on it within ten minutes'
+  return {
+    passed: false,
+    observed: `${node} is back, but Mesos still waits for its old id ${oldIdAgent.id}`,
+    expected,
+    suggestion,
+  }
 }
 
 /**
@@ -88,22 +99,27 @@ export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id 
   const expectedText = 'unreachable, ten minutes after the change of leader'
   const { agents } = await fetchAgents(ctx)
   return agents.some(candidate => candidate.id === id && isAwaitingReregistration(candidate))
-    ? { well: false, saw: 'the new leader still waits for it', wanted: expectedText }
-    : { well: true, saw: 'it does not', wanted: expectedText }
+    ? { passed: false, observed: 'the new leader still waits for it', expected: expectedText }
+    : { passed: true, observed: 'it does not', expected: expectedText }
 }
 
 export const agentStandingCheck: GateCheck<'agent-standing'> = async (check, ctx) => {
   const { node, is: expectedState } = check
   const { mesos: mesosClient, id, agentStatus } = await fetchAgentStatus(ctx, check)
-  if (agentStatus === expectedState) return { well: true, saw: agentStatus, wanted: expectedState }
+  if (agentStatus === expectedState) return { passed: true, observed: agentStatus, expected: expectedState }
   if (agentStatus === 'draining') {
     const agentTasks = (await fetchMesosTasks(mesosClient)).filter(({ agent }) => agent === id)
-    return { well: false, wanted: expectedState, ...(await describeRemainingDrain(ctx, node, agentTasks)) }
+    return { passed: false, expected: expectedState, ...(await describeRemainingDrain(ctx, node, agentTasks)) }
   }
-  const saw = `${node} is ${agentStatus ?? 'not registered'}`
+  const observed = `${node} is ${agentStatus ?? 'not registered'}`
   const isAbsent = agentStatus === undefined || agentStatus === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return { well: false, saw, wanted: expectedState, remedy: isAbsent ? suggestUnitRestart(node, 'agent') : abandonHint }
+  return {
+    passed: false,
+    observed,
+    expected: expectedState,
+    suggestion: isAbsent ? suggestUnitRestart(node, 'agent') : abandonHint,
+  }
 }
 
 /**
@@ -114,27 +130,27 @@ async function describeRemainingDrain(
   ctx: ClusterContext,
   node: NodeName,
   agentTasks: readonly MesosTask[],
-): Promise<{ readonly saw: string; readonly remedy: Suggestion; readonly extraSeconds?: number }> {
+): Promise<{ readonly observed: string; readonly suggestion: Suggestion; readonly extraSeconds?: number }> {
   const formatTaskOwners = (tasks: readonly MesosTask[]) =>
     formatShortList([...new Set(tasks.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
   const runningTasks = agentTasks.filter(({ hasEnded }) => !hasEnded)
   if (runningTasks.length > 0)
     return {
-      saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${formatTaskOwners(runningTasks)}`,
+      observed: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${formatTaskOwners(runningTasks)}`,
       ...(await findLongestGrace(ctx, runningTasks)),
-      remedy: suggest`see why they don't end; if they hang, kill their processes and their executors on ${node}:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
+      suggestion: suggest`see why they don't end; if they hang, kill their processes and their executors on ${node}:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
   const absentFramework = agentTasks.find(({ framework }) => !framework.connected)?.framework
   if (absentFramework)
     return {
-      saw: `all tasks on ${node} have ended, but the scheduler of ${sanitizeServiceName(absentFramework.name)} is not connected and has not acknowledged it`,
-      remedy: await suggestForAbsentScheduler(ctx, absentFramework),
+      observed: `all tasks on ${node} have ended, but the scheduler of ${sanitizeServiceName(absentFramework.name)} is not connected and has not acknowledged it`,
+      suggestion: await suggestForAbsentScheduler(ctx, absentFramework),
     }
   // No task is left, which happens after a framework is removed: Mesos then ends the drain only when the agent
   // registers again.
   return {
-    saw: `no task is left on ${node}, but Mesos still calls it draining`,
-    remedy: suggest`restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart ${`${dcosUnits.agent}*`}`,
+    observed: `no task is left on ${node}, but Mesos still calls it draining`,
+    suggestion: suggest`restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart ${`${dcosUnits.agent}*`}`,
   }
 }
 

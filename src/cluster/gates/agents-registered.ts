@@ -26,7 +26,7 @@ import {
 import type { GateCheck } from './checker.ts'
 
 export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
-  { wanted: wantedNames },
+  { expected: wantedNames },
   ctx,
   _signal,
   _again,
@@ -44,10 +44,10 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
     agent => !agent.deactivated && !isAgentExcused(getNodeName(agent)) && isWanted(agent),
   )
   const agentStandings = [
-    ...agents.map(listedAgent => ({ name: getAgentName(ctx, listedAgent), standing: listedAgent.standing })),
-    ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
+    ...agents.map(listedAgent => ({ name: getAgentName(ctx, listedAgent), state: listedAgent.state })),
+    ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, state: 'deactivated' as const })),
   ]
-  const active = new Set(agentStandings.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
+  const active = new Set(agentStandings.flatMap(({ name, state }) => (state === 'active' ? [name] : [])))
   const deactivatedNames = new Set(agentStandings.filter(isAgentDeactivated).map(({ name }) => name))
   const allNames: readonly NodeName[] =
     wantedNames === 'all-known'
@@ -63,11 +63,15 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const isNoneLost = lost.length === 0 && unidentifiedLostCount <= 0
   if (inactiveNames.length === 0 && isNoneLost)
     return {
-      well: true,
-      saw: [`${active.size} active`, describeDeactivatedAgents(agentStandings), describeMaintenance(maintenanceNames)]
+      passed: true,
+      observed: [
+        `${active.size} active`,
+        describeDeactivatedAgents(agentStandings),
+        describeMaintenance(maintenanceNames),
+      ]
         .filter(Boolean)
         .join('; '),
-      wanted: expectedActiveText,
+      expected: expectedActiveText,
     }
   const [refused, lostFix] = await Promise.all([findRefusedAgents(ctx, inactiveNames), suggestLostAgentFix(ctx, lost)])
   const isRefusedOrLost = (agentName: NodeName) =>
@@ -81,7 +85,8 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const isOnlyInFile = asksAll && isNoneLost && !agentStandings.some(({ name }) => name === first)
   const retiredHint = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(retiredHint, suggestUnitRestart(first, 'agent'))
-  const remedy = refused[0]?.remedy ?? lostFix ?? (missing.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
+  const suggestion =
+    refused[0]?.suggestion ?? lostFix ?? (missing.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const fullExpectedText = unreachableCount > 0 ? `${expectedActiveText}, none unreachable` : expectedActiveText
   const differences = [
     ...inactiveNames.map(nameAbsentAgent),
@@ -89,10 +94,10 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
     ...(unidentifiedLostCount > 0 ? [`${unidentifiedLostCount} unreachable agents`] : []),
   ]
   return {
-    well: false,
-    saw: problemMessages.join('; '),
-    wanted: fullExpectedText,
-    ...(remedy && { remedy }),
+    passed: false,
+    observed: problemMessages.join('; '),
+    expected: fullExpectedText,
+    ...(suggestion && { suggestion }),
     differences,
   }
 }

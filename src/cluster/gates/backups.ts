@@ -21,11 +21,13 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   const expected = 'a writable store'
   try {
     const storeWarnings = await backupStore.check()
-    const saw = storeWarnings.length > 0 ? storeWarnings.join('; ') : 'wrote, read and deleted a test object'
-    return { well: true, saw, wanted: expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
+    const observed = storeWarnings.length > 0 ? storeWarnings.join('; ') : 'wrote, read and deleted a test object'
+    return { passed: true, observed, expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
   } catch (error) {
-    const verdict = { well: false, saw: errorMessage(error), wanted: expected }
-    return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict
+    const verdict = { passed: false, observed: errorMessage(error), expected }
+    return error instanceof StoreError && error.suggestion !== undefined
+      ? { ...verdict, suggestion: error.suggestion }
+      : verdict
   }
 }
 
@@ -45,8 +47,8 @@ async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Pr
   const [firstSkipped] = passedOver
   const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
   const verdict = checkBackupAge(newestAcceptedBackup ?? noBackupText, maxAgeSeconds, new Date())
-  const [remedy] = suggestTrustingSigner(firstSkipped?.assessed?.signed)
-  return verdict.well || !remedy ? verdict : { ...verdict, remedy }
+  const [suggestion] = suggestTrustingSigner(firstSkipped?.assessed?.signed)
+  return verdict.passed || !suggestion ? verdict : { ...verdict, suggestion }
 }
 
 /**
@@ -58,7 +60,7 @@ async function checkOwnBackup(ctx: ClusterContext, backupId: string, maxAgeSecon
   const backupCatalog = await getBackupCatalog(ctx, { now: skewCorrectedNow })
   const ownOrReason = await findOwnBackup(backupCatalog, backupId, (await ctx.signing.ownKey()).kind === 'usable')
   const ownBackupVerdict = checkBackupAge(ownOrReason, maxAgeSeconds, skewCorrectedNow)
-  if (ownBackupVerdict.well) return ownBackupVerdict
+  if (ownBackupVerdict.passed) return ownBackupVerdict
   const newest = getNewestIntactBackup(await findNewestGoodBackup(backupCatalog))
   const hasLaterBackup =
     newest &&
@@ -93,24 +95,30 @@ const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasSignin
  * @param backupOrReason the backup, or the reason why there is none
  */
 function checkBackupAge(backupOrReason: AssessedBackup | string, maxAgeSeconds: number, now: Date): CheckVerdict {
-  const wanted = `a verified backup at most ${formatDuration(maxAgeSeconds)} old`
-  const remedy = suggest`take a backup:  dcosctl backup`
-  if (typeof backupOrReason === 'string') return { well: false, saw: backupOrReason, wanted, remedy }
+  const expected = `a verified backup at most ${formatDuration(maxAgeSeconds)} old`
+  const suggestion = suggest`take a backup:  dcosctl backup`
+  if (typeof backupOrReason === 'string') return { passed: false, observed: backupOrReason, expected, suggestion }
   const { backup, finished, manifest, signed } = backupOrReason
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
     const futureText = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`
-    const remedy = 'compare the clocks of the machines that take backups'
-    return { well: false, saw: futureText, wanted, remedy, ...atThisGate([`${backup} is from the future`]) }
+    const suggestion = 'compare the clocks of the machines that take backups'
+    return {
+      passed: false,
+      observed: futureText,
+      expected,
+      suggestion,
+      ...atThisGate([`${backup} is from the future`]),
+    }
   }
   if (age > maxAgeSeconds)
     return {
-      well: false,
-      saw: `${backup} is ${formatDuration(age)} old`,
-      wanted,
-      remedy,
+      passed: false,
+      observed: `${backup} is ${formatDuration(age)} old`,
+      expected,
+      suggestion,
       ...atThisGate([`${backup} is too old`]),
     }
   const observedText = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
-  return { well: true, saw: observedText, wanted }
+  return { passed: true, observed: observedText, expected }
 }

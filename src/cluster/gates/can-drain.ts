@@ -18,7 +18,7 @@ const isMachineOf = ({ hostname, address }: MesosAgent, machine: Machine): boole
   machine.ip === address && machine.hostname?.toLowerCase() === hostname?.toLowerCase()
 
 export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
-  const wanted = 'no maintenance schedule, and a connected scheduler for every task'
+  const expected = 'no maintenance schedule, and a connected scheduler for every task'
   const leader = await findLeadingMaster(ctx)
   const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')
   const [listed, tasks, windows] = await Promise.all([
@@ -30,12 +30,12 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
     .filter(({ node }) => !run?.dropped.has(node) && !run?.held.has(node))
     .flatMap(planned => {
       const agent = findAgentOnMachine(ctx, listed.agents, planned)
-      return agent && agent.standing !== 'drained' ? { ...agent, node: planned.node } : []
+      return agent && agent.state !== 'drained' ? { ...agent, node: planned.node } : []
     })
 
   const machines = windows.flatMap(window => window.machine_ids)
   const scheduled = agents.filter(
-    agent => agent.standing !== 'draining' && machines.some(machine => isMachineOf(agent, machine)),
+    agent => agent.state !== 'draining' && machines.some(machine => isMachineOf(agent, machine)),
   )
   const nodeById = new Map(agents.map(({ id, node }) => [id, node]))
   const orphans = tasks.filter(({ agent, framework }) => !framework.connected && nodeById.has(agent))
@@ -49,7 +49,7 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
     problems.push(
       `Mesos drains no agent that is in its maintenance schedule: ${formatShortList(scheduled.map(({ node }) => node))}`,
     )
-  if (problems.length === 0) return { well: true, saw: 'nothing is in the way', wanted }
+  if (problems.length === 0) return { passed: true, observed: 'nothing is in the way', expected }
 
   const names = new Set([
     ...orphans.map(
@@ -63,10 +63,10 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
       machine_ids: window.machine_ids.filter(machine => !scheduled.some(agent => isMachineOf(agent, machine))),
     }))
     .filter(window => window.machine_ids.length > 0)
-  const remedy = orphans[0]
+  const suggestion = orphans[0]
     ? await suggestForAbsentScheduler(ctx, orphans[0].framework)
     : suggest`take ${scheduled.length === 1 ? 'it' : 'them'} out of the schedule:  ${buildPostToMesosCommand(ctx, leader, '/maintenance/schedule', JSON.stringify({ windows: remainingWindows }))}`
-  return { well: false, saw: formatShortList(problems, '; '), wanted, remedy, ...atThisGate([...names]) }
+  return { passed: false, observed: formatShortList(problems, '; '), expected, suggestion, ...atThisGate([...names]) }
 }
 
 export async function suggestForAbsentScheduler(

@@ -26,7 +26,7 @@ import { collectProblems, type FoundProblems } from '../next-start/problem.ts'
 import { type GateCheck, mayRepairNode } from './checker.ts'
 import { probeRegistration } from './registration.ts'
 
-const wanted = 'nothing that keeps it from starting'
+const expected = 'nothing that keeps it from starting'
 
 /** A reinstallation replaces the programs and their settings, and leaves all other files. */
 const isInKeptFile = ({ suggestion }: UnitProblem): boolean =>
@@ -41,7 +41,7 @@ export const attributesKeptCheck: GateCheck<'attributes-kept'> = async (
   const nextStartConfig = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
   const notComparedText = `the agent on ${node} is not running, so its next start was not checked`
-  if (!nextStartConfig) return { well: true, saw: notComparedText, wanted, warning: notComparedText }
+  if (!nextStartConfig) return { passed: true, observed: notComparedText, expected, warning: notComparedText }
   const { mesos: start } = nextStartConfig
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).
   const reconfigurationPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
@@ -60,7 +60,7 @@ export const attributesKeptCheck: GateCheck<'attributes-kept'> = async (
     findLeadingMaster(ctx),
     ctx.hosts.host(node),
   ])
-  const registeredId = agents.find(listed => getAgentName(ctx, listed) === node && listed.standing !== 'not active')?.id
+  const registeredId = agents.find(listed => getAgentName(ctx, listed) === node && listed.state !== 'not active')?.id
   let warning: string | undefined
   async function findBlockedRegistration(): Promise<FoundProblems> {
     const agent = { node, address, port: Number(start.running?.get('port') ?? agentPort), probes: start.probes }
@@ -113,10 +113,16 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   const byMaster = new Map(problemsPerMaster.flat())
   const verdict = toVerdict(byMaster)
   const stopped = masters.filter(master => !byMaster.has(master))
-  if (!verdict.well || stopped.length === 0) return verdict
-  const saw = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
-  if (onlyKeptSettings || mayRepairNode(isRetry, run)) return { well: true, saw, wanted, warning: saw }
-  return { well: false, unknown: true, saw, wanted, remedy: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster') }
+  if (!verdict.passed || stopped.length === 0) return verdict
+  const observed = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
+  if (onlyKeptSettings || mayRepairNode(isRetry, run)) return { passed: true, observed, expected, warning: observed }
+  return {
+    passed: false,
+    unknown: true,
+    observed,
+    expected,
+    suggestion: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster'),
+  }
 }
 
 function findProblemsOfMaster(
@@ -164,7 +170,7 @@ export const servicesCanStartCheck: GateCheck<'services-can-start'> = async ({ w
   const warning = found
     .flatMap(([node, reason]) => (typeof reason === 'string' ? `not checked on ${node}: ${reason}` : []))
     .join('; ')
-  return verdict.well && warning ? { ...verdict, saw: warning, warning } : verdict
+  return verdict.passed && warning ? { ...verdict, observed: warning, warning } : verdict
 }
 
 /** A master with the first flag refuses each agent without the second (Master::reregisterSlave). */
@@ -176,7 +182,7 @@ const admissionFlags = [
 async function findLockedOutAgents(ctx: ClusterContext, mesosStart: MesosStart): Promise<FoundProblems> {
   const newAdmissionFlags = admissionFlags.filter(([flag]) => mesosStart.isChanged(flag) && isFlagOn(mesosStart, flag))
   if (newAdmissionFlags.length === 0) return undefined
-  const activeAgents = (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active')
+  const activeAgents = (await discoverAgents(ctx)).filter(({ state }) => state === 'active')
   const agentsWithFlags = await mapParallel(activeAgents, maxParallelNodes, async ({ name }) => ({
     name,
     flags: await fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'agent')).catch(() => undefined),
@@ -191,14 +197,14 @@ async function findLockedOutAgents(ctx: ClusterContext, mesosStart: MesosStart):
 function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>): CheckVerdict {
   const allProblems = [...problemsByNode].flatMap(([node, problems]) => problems.map(problem => ({ node, problem })))
   const [first] = allProblems
-  if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
+  if (!first) return { passed: true, observed: 'nothing speaks against it', expected }
   const problemsByUnit = Map.groupBy(allProblems, ({ node, problem }) => `${problem.unitName} on ${node}`)
   const lines = [...problemsByUnit].map(([unitOnNodeLabel, unitProblems]) => {
     const problemMessages = unitProblems.map(({ problem }) => problem.message)
     return `${unitOnNodeLabel} would not start again: ${problemMessages.join('; ')}`
   })
   const names = allProblems.map(({ node, problem }) => `${problem.unitName} on ${node}: ${problem.message}`)
-  const remedy = suggestStartFix(first.node, first.problem)
+  const suggestion = suggestStartFix(first.node, first.problem)
   // None is left out, since an override accepts them all.
-  return { well: false, saw: lines.join('; '), wanted, remedy, ...atThisGate(names) }
+  return { passed: false, observed: lines.join('; '), expected, suggestion, ...atThisGate(names) }
 }

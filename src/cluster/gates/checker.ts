@@ -4,7 +4,7 @@ import type { Check } from '../../plan/checks.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 
-export type GateCheck<K extends Check['ask']> = GateChecker<Extract<Check, { ask: K }>, ClusterContext>
+export type GateCheck<K extends Check['type']> = GateChecker<Extract<Check, { type: K }>, ClusterContext>
 
 /** Returns true if the step after a gate may be what makes its node healthy. */
 export const mayRepairNode = (isRetry: boolean | undefined, run: GateRunInfo | undefined): boolean =>

@@ -102,8 +102,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   const verdictWording = {
     topic: 'databases',
     passText: `on ${formatNOfNNodes(masterNames, 'master')}`,
-    wanted: 'overlay log recovered, CockroachDB and etcd healthy',
-    remedy: (failedMaster: string) =>
+    expected: 'overlay log recovered, CockroachDB and etcd healthy',
+    suggestion: (failedMaster: string) =>
       suggest`see why:  ${buildSudoExecCommand([failedMaster], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
   return checkEveryNode(masterNames, verdictWording, async node => {
@@ -120,8 +120,12 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
 /** An etcd that keeps crashing answers now and then. */
 export const etcdRunsCheck: GateCheck<'etcd-runs'> = async ({ masters }, ctx) => {
   const { reports, errors } = await surveyElection(ctx, 1)
-  const remedy = (node: NodeName) => suggest`read its log:  ${buildNodeLogsCommand('etcd', node)} --since 5m`
-  const texts = { passText: 'it has not crashed or stopped', wanted: 'running on every master that has it', remedy }
+  const suggestion = (node: NodeName) => suggest`read its log:  ${buildNodeLogsCommand('etcd', node)} --since 5m`
+  const texts = {
+    passText: 'it has not crashed or stopped',
+    expected: 'running on every master that has it',
+    suggestion,
+  }
   function hasEtcd(node: NodeName): boolean | undefined {
     const report = reports.get(node)
     return report && isUnitWanted(report.lines, dcosUnits.etcd)

@@ -66,8 +66,8 @@ export async function checkNodesPassDcosChecks(
   const texts = {
     topic: dcosChecksTopic,
     passText,
-    wanted: "DC/OS' own checks passing",
-    remedy: suggestForFailedChecks,
+    expected: "DC/OS' own checks passing",
+    suggestion: suggestForFailedChecks,
   }
   let warning: string | undefined
   const verdict = await checkEveryNode(nodes, texts, async node => {

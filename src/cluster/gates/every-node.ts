@@ -21,8 +21,8 @@ type Problems = string | undefined | readonly NamedProblem[]
 
 interface VerdictTexts {
   readonly passText: string
-  readonly wanted: string
-  readonly remedy?: (failedNode: NodeName, problems: readonly NamedProblem[]) => Suggestion
+  readonly expected: string
+  readonly suggestion?: (failedNode: NodeName, problems: readonly NamedProblem[]) => Suggestion
   /** If set, an override accepts the problems for the rest of the run, and not only at one gate. */
   readonly topic?: string
 }
@@ -35,7 +35,7 @@ export function nameDifferences(topic: string, node: NodeName, { name, parts }: 
 /** Runs a check on all nodes in parallel, and returns one verdict. A node that can't be asked makes it unknown. */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  { passText, wanted, remedy: suggestFor, topic }: VerdictTexts,
+  { passText, expected, suggestion: suggestFor, topic }: VerdictTexts,
   findProblems: (node: NodeName) => Promise<Problems>,
 ): Promise<CheckVerdict> {
   const results = await mapParallel(nodes, maxParallelNodes, async node => {
@@ -53,41 +53,41 @@ export async function checkEveryNode(
   })
   const failures = results.filter(({ problems }) => problems.length > 0)
   const [firstFailure] = failures
-  if (!firstFailure) return { well: true, saw: passText, wanted }
-  const saw = formatNodeProblems(
+  if (!firstFailure) return { passed: true, observed: passText, expected }
+  const observed = formatNodeProblems(
     failures.map(({ node, problems }) => ({
       node,
       message: `${node} ${problems.map(({ message }) => message).join(', ')}`,
     })),
   )
-  const remedy = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node, firstFailure.problems)
+  const suggestion = findErrorSuggestion(firstFailure.error) ?? suggestFor?.(firstFailure.node, firstFailure.problems)
   const unknown = failures.every(({ problems }) => problems.every(({ isUnknown }) => isUnknown))
   const differences = failures.flatMap(({ node, problems }) =>
     problems.flatMap(each => (topic ? nameDifferences(topic, node, each) : `${node} ${each.name}`)),
   )
   return {
-    well: false,
+    passed: false,
     ...(unknown && { unknown }),
-    saw,
-    wanted,
-    ...(remedy && { remedy }),
+    observed,
+    expected,
+    ...(suggestion && { suggestion }),
     ...(topic ? { differences } : atThisGate(differences)),
   }
 }
 
 /** Joins the verdicts that are not well into one, with the first remedy. Returns undefined if all are well. */
-export function mergeFailures(verdicts: readonly CheckVerdict[], wanted: string): CheckVerdict | undefined {
-  const failures = verdicts.filter(({ well }) => !well)
+export function mergeFailures(verdicts: readonly CheckVerdict[], expected: string): CheckVerdict | undefined {
+  const failures = verdicts.filter(({ passed }) => !passed)
   if (failures.length === 0) return undefined
-  const remedy = failures.find(failure => failure.remedy)?.remedy
+  const suggestion = failures.find(failure => failure.suggestion)?.suggestion
   const extraSeconds = failures.reduce((longest, failure) => Math.max(longest, failure.extraSeconds ?? 0), 0)
   return {
-    well: false,
+    passed: false,
     ...(extraSeconds > 0 && { extraSeconds }),
     ...(failures.every(({ unknown }) => unknown) && { unknown: true }),
-    saw: [...new Set(failures.map(({ saw }) => saw))].join('; '),
-    wanted,
-    ...(remedy && { remedy }),
+    observed: [...new Set(failures.map(({ observed }) => observed))].join('; '),
+    expected,
+    ...(suggestion && { suggestion }),
     differences: [...new Set(failures.flatMap(listDifferences))],
   }
 }

@@ -73,18 +73,23 @@ export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members 
     else doubts.push(`the files of ${name} could not be compared with the tree that it serves: ${verdict.reason}`)
   }
 
-  const wanted = 'files that make the tree that is served'
+  const expected = 'files that make the tree that is served'
   const repair = (lacking: readonly UncomparedMember[]) => afterAbandoningRun(suggestRewritingFiles(lacking, leader))
   if (incomplete.length > 0)
-    return { well: false, saw: formatIncompleteFiles(incomplete), wanted, remedy: repair(incomplete) }
+    return { passed: false, observed: formatIncompleteFiles(incomplete), expected, suggestion: repair(incomplete) }
   if (suspect.length > 0)
     return {
-      well: false,
+      passed: false,
       isUnproven: true,
-      saw: suspect.map(({ name, reason }) => `ZooKeeper's files on ${name} may lack a log (${reason})`).join('; '),
-      wanted,
-      remedy: repair(suspect),
+      observed: suspect.map(({ name, reason }) => `ZooKeeper's files on ${name} may lack a log (${reason})`).join('; '),
+      expected,
+      suggestion: repair(suspect),
       differences: suspect.map(({ name }) => `files on ${name} that may lack a log`),
     }
-  return { well: true, saw: [...seen, ...doubts].join('; '), wanted, ...(doubts[0] && { warning: doubts.join('; ') }) }
+  return {
+    passed: true,
+    observed: [...seen, ...doubts].join('; '),
+    expected,
+    ...(doubts[0] && { warning: doubts.join('; ') }),
+  }
 }

@@ -10,12 +10,12 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'
 import type { GateCheck } from './checker.ts'
 
-const wanted = 'no GROUP_BY without a number'
+const expected = 'no GROUP_BY without a number'
 
 export const groupByHasNumberCheck: GateCheck<'group-by-has-number'> = async ({ targetVersion }, ctx) => {
   const verdict = await judgeGroupBy(ctx, targetVersion)
   // `apps apply` needs the lock that a paused run keeps.
-  return verdict.remedy ? { ...verdict, remedy: afterAbandoningRun(verdict.remedy) } : verdict
+  return verdict.suggestion ? { ...verdict, suggestion: afterAbandoningRun(verdict.suggestion) } : verdict
 }
 
 /** @param targetVersion the version of DC/OS that an upgrade installs */
@@ -30,20 +30,24 @@ export async function judgeGroupBy(ctx: ClusterContext, targetVersion?: string):
   const idsNow = listAppsThatStopLaunches(apps, { marathon: info.version })
   const idsLater = targetVersion === undefined ? [] : listAppsThatStopLaunches(apps, { dcos: targetVersion })
   const ids = idsNow.length > 0 ? idsNow : idsLater
-  if (ids.length === 0) return { well: true, saw: 'no app would stop its launches', wanted }
+  if (ids.length === 0) return { passed: true, observed: 'no app would stop its launches', expected }
 
   const waitingCounts = idsNow.length > 0 ? await fetchWaitingCounts(marathon) : new Map<string, number>()
   const waitingIds = ids.filter(id => waitingCounts.has(id))
   const subject = `${formatFullList(ids)} ${ids.length === 1 ? 'has' : 'have'} GROUP_BY without a number`
-  const failure = { well: false, wanted, differences: ids.map(id => `GROUP_BY without a number in ${id}`) }
+  const failure = { passed: false, expected, differences: ids.map(id => `GROUP_BY without a number in ${id}`) }
   if (waitingIds.length > 0)
-    return { ...failure, saw: `${subject}, so Marathon starts no task of any app`, remedy: suggestRevival(waitingIds) }
+    return {
+      ...failure,
+      observed: `${subject}, so Marathon starts no task of any app`,
+      suggestion: suggestRevival(waitingIds),
+    }
 
   const release = idsNow.length > 0 ? `Marathon ${info.version}` : `the Marathon of DC/OS ${targetVersion}`
   return {
     ...failure,
-    saw: `${subject}. Once an instance must start again, ${release} starts no task of any app`,
-    remedy: suggest`${groupByAdvice}, and deploy that:  dcosctl apps apply FILE`,
+    observed: `${subject}. Once an instance must start again, ${release} starts no task of any app`,
+    suggestion: suggest`${groupByAdvice}, and deploy that:  dcosctl apps apply FILE`,
   }
 }
 

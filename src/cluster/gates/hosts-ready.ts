@@ -35,19 +35,20 @@ export const hostsReadyCheck: GateCheck<'hosts-ready'> = async ({ masters: maste
   // Without a leader, the sample would only be empty.
   await findLeadingMaster(ctx)
   const { agents: sampledAgents, sampleNote } = await sampleAgents(ctx)
-  const activeAgentNames = sampledAgents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
+  const activeAgentNames = sampledAgents.flatMap(({ name, state }) => (state === 'active' ? [name] : []))
   const hostsVerdict = await checkHosts(ctx, [...masterNames, ...activeAgentNames], { asksSteps: true })
   getReadyTimes(ctx).clear()
-  if (hostsVerdict.well) for (const name of activeAgentNames) getReadyTimes(ctx).set(name, performance.now())
+  if (hostsVerdict.passed) for (const name of activeAgentNames) getReadyTimes(ctx).set(name, performance.now())
   const zkDataMismatchVerdict = await checkAllMembersHaveSameData(ctx, masterNames)
-  if (zkDataMismatchVerdict && hostsVerdict.well) return zkDataMismatchVerdict
+  if (zkDataMismatchVerdict && hostsVerdict.passed) return zkDataMismatchVerdict
   const verdict =
-    (zkDataMismatchVerdict && mergeFailures([hostsVerdict, zkDataMismatchVerdict], hostsVerdict.wanted)) ?? hostsVerdict
+    (zkDataMismatchVerdict && mergeFailures([hostsVerdict, zkDataMismatchVerdict], hostsVerdict.expected)) ??
+    hostsVerdict
   if (!sampleNote) return verdict
   const warning = [verdict.warning ?? [], `${sampleNote} yet; each is checked right before its upgrade`]
     .flat()
     .join('; ')
-  return { ...verdict, saw: `${verdict.saw}; ${sampleNote}`, warning }
+  return { ...verdict, observed: `${verdict.observed}; ${sampleNote}`, warning }
 }
 
 /** What a host can't measure is a warning. */
@@ -61,9 +62,10 @@ export async function checkHosts(
   const verdictWording = {
     topic: 'host',
     passText: `on ${formatNOfNNodes(nodes, 'node')}`,
-    wanted:
+    expected:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, and no scheduled reboot of a master',
-    remedy: (node: NodeName) => suggestionByNode.get(node) ?? suggest`see what to do about it:  dcosctl check --all`,
+    suggestion: (node: NodeName) =>
+      suggestionByNode.get(node) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
   const verdict = await checkEveryNode(nodes, verdictWording, async node => {
     const problems = await findHostProblems(ctx, node, asksSteps)
@@ -126,8 +128,8 @@ export const scriptReachableCheck: GateCheck<'script-reachable'> = (
     nodes,
     {
       passText: `on ${formatNOfNNodes(nodes, 'node')}`,
-      wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
-      remedy: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
+      expected: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
+      suggestion: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },
     async node => {
       const fetchedHash = await fetchScriptDigest(await ctx.hosts.host(node), script.url)

@@ -8,6 +8,6 @@ import * as code from './files.ts'
 
 const checks = getExportsById(code, 'Check')
 
-export type ClusterCheck = Extract<Check, { ask: keyof typeof checks }>
+export type ClusterCheck = Extract<Check, { type: keyof typeof checks }>
 
 export const clusterGateChecks: GateCheckerMap<ClusterCheck, ClusterContext> = checks

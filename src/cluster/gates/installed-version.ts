@@ -33,16 +33,17 @@ export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, v
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggestForFailedChecks(node)
-  if (problems.length > 0) return { well: false, saw: problems.join('; '), wanted: expectedText, remedy: fixSuggestion }
+  if (problems.length > 0)
+    return { passed: false, observed: problems.join('; '), expected: expectedText, suggestion: fixSuggestion }
   const { problems: failedChecks, hasRunner, warning } = await runDcosChecks(ctx, node)
-  const saw = `DC/OS ${version}, ${hasRunner ? 'checks pass' : 'this release has no checks of its own'}`
-  if (failedChecks.length === 0) return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
+  const observed = `DC/OS ${version}, ${hasRunner ? 'checks pass' : 'this release has no checks of its own'}`
+  if (failedChecks.length === 0) return { passed: true, observed, expected: expectedText, ...(warning && { warning }) }
   return {
-    well: false,
+    passed: false,
     ...(failedChecks.every(({ isUnknown }) => isUnknown) && { unknown: true }),
-    saw: failedChecks.map(({ message }) => message).join('; '),
-    wanted: expectedText,
-    remedy: suggestForFailedChecks(node, failedChecks),
+    observed: failedChecks.map(({ message }) => message).join('; '),
+    expected: expectedText,
+    suggestion: suggestForFailedChecks(node, failedChecks),
     differences: failedChecks.flatMap(check => nameDifferences(dcosChecksTopic, node, check)),
   }
 }
@@ -54,14 +55,14 @@ export const oneVersionCheck: GateCheck<'one-version'> = async (check, ctx, _sig
 
 /** Returns the verdict and the number of distinct versions, which is 0 if a node could not report its own. */
 export async function compareNodeVersions(
-  { nodes, version }: Pick<Extract<Check, { ask: 'one-version' }>, 'nodes' | 'version'>,
+  { nodes, version }: Pick<Extract<Check, { type: 'one-version' }>, 'nodes' | 'version'>,
   ctx: ClusterContext,
 ): Promise<{ readonly verdict: CheckVerdict; readonly versionCount: number }> {
   const nodesByVersion = new Map<string, NodeName[]>()
   let isBroken = false
   const verdict = await checkEveryNode(
     nodes,
-    { passText: '', wanted: version ?? 'one version on all nodes' },
+    { passText: '', expected: version ?? 'one version on all nodes' },
     async node => {
       const nodeStatus = await fetchNodeStatus(ctx, node)
       if (nodeStatus.brokenSwap) {
@@ -73,23 +74,26 @@ export async function compareNodeVersions(
       return undefined
     },
   )
-  if (!verdict.well)
+  if (!verdict.passed)
     return {
-      verdict: { remedy: isBroken ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
+      verdict: {
+        suggestion: isBroken ? interruptedInstallSuggestion : 'check that node before anything else',
+        ...verdict,
+      },
       versionCount: 0,
     }
-  const { wanted } = verdict
+  const { expected } = verdict
   const versions = [...nodesByVersion.keys()]
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
     const onNodeCountText = `on ${formatNOfNNodes(nodes, 'node')}`
     const observedText = version === undefined ? `${versions[0]} ${onNodeCountText}` : onNodeCountText
-    return { verdict: { well: true, saw: observedText, wanted }, versionCount: 1 }
+    return { verdict: { passed: true, observed: observedText, expected }, versionCount: 1 }
   }
   const versionSummaries = [...nodesByVersion].map(
     ([dcosVersion, nodesOnThisVersion]) =>
       `${dcosVersion} on ${formatShortList(collapseNameRanges(nodesOnThisVersion.toSorted(compareNamesNaturally)))}`,
   )
-  const remedy =
+  const suggestion =
     version === undefined
       ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
       : suggest`see all masters:  dcosctl status`
@@ -97,7 +101,13 @@ export async function compareNodeVersions(
     found === version ? [] : nodes.map(node => `${node} runs ${found}`),
   )
   return {
-    verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy, ...atThisGate(names.toSorted()) },
+    verdict: {
+      passed: false,
+      observed: versionSummaries.join('; '),
+      expected,
+      suggestion,
+      ...atThisGate(names.toSorted()),
+    },
     versionCount: versions.length,
   }
 }

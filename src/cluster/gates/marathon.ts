@@ -14,7 +14,7 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async (
   { masters: masterNames, except },
   ctx,
 ) => {
-  const wanted = 'Marathon answering, and connected to Mesos'
+  const expected = 'Marathon answering, and connected to Mesos'
   const pingPromises = masterNames
     .filter(name => name !== except)
     .map(masterName =>
@@ -29,26 +29,32 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async (
   const suggestLog = (...failed: readonly string[]) => suggest`see why:  ${buildNodeLogsCommand('marathon', ...failed)}`
   if (failedPings.length > 0)
     return {
-      well: false,
+      passed: false,
       ...(!failedPings.some(({ error }) => provesServiceDown(error)) && { unknown: true }),
-      saw: formatNodeProblems(failedPings.map(({ node, error }) => ({ node, message: errorMessage(error) }))),
-      wanted,
-      remedy: suggestLog(...failedPings.map(({ node }) => node)),
+      observed: formatNodeProblems(failedPings.map(({ node, error }) => ({ node, message: errorMessage(error) }))),
+      expected,
+      suggestion: suggestLog(...failedPings.map(({ node }) => node)),
     }
   const registeredFrameworks = await frameworksPromise
   const disconnectedMessage = describeDisconnectedMarathon(registeredFrameworks)
-  if (disconnectedMessage === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
+  if (disconnectedMessage === undefined)
+    return { passed: true, observed: 'it answers, and is connected to Mesos', expected }
   if (registeredFrameworks.marathonLeader === except)
-    return { well: true, saw: `it answers, and ${except} leads it`, wanted }
-  return { well: false, saw: disconnectedMessage, wanted, remedy: suggestLog(registeredFrameworks.marathonLeader) }
+    return { passed: true, observed: `it answers, and ${except} leads it`, expected }
+  return {
+    passed: false,
+    observed: disconnectedMessage,
+    expected,
+    suggestion: suggestLog(registeredFrameworks.marathonLeader),
+  }
 }
 
 /** Passes if Marathon has a leader that answers. */
 export const marathonAnswersCheck: GateCheck<'marathon-answers'> = async (_check, ctx) => {
   const { info } = await findMarathonLeader(ctx)
   return {
-    well: true,
-    saw: `framework ${info.frameworkId ?? 'without an id'} answers`,
-    wanted: 'an answer from the Marathon leader',
+    passed: true,
+    observed: `framework ${info.frameworkId ?? 'without an id'} answers`,
+    expected: 'an answer from the Marathon leader',
   }
 }

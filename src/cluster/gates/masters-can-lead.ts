@@ -46,11 +46,12 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   const services = listElectedServices(ctx)
     .filter(electedService => electedService !== 'zookeeper' || !isStoppingZkDown)
     .filter(service => stopping === undefined || survey.errors.has(stopping) || isRunning(survey, stopping, service))
-  if (services.length === 0) return { well: true, saw: `${stopping} is down already`, wanted: describeWanted(ctx) }
+  if (services.length === 0)
+    return { passed: true, observed: `${stopping} is down already`, expected: describeWanted(ctx) }
 
   const scope = { masters, services, restarting: stopping }
   const { verdict: judged } = await judgeElection(ctx, survey, scope)
-  if (!judged.well) return judged
+  if (!judged.passed) return judged
   const { down, untried } = findSurveyGaps(survey, scope)
   const gaps = survey.hasMesos ? [...down, ...untried] : []
   const warnings = [judged.warning ?? [], gaps.map(gap => `election not fully tried: ${gap}`)].flat()
@@ -82,7 +83,7 @@ export async function judgeElection(
   const [firstMaster = ''] = electionScope.masters
   if (answeringMasters.length === 0)
     return { verdict: describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster)) }
-  const wanted = describeWanted(ctx)
+  const expected = describeWanted(ctx)
   const otherProblems = await findElectionProblems(ctx, survey, electionScope)
   const tls = otherProblems.length === 0 ? await tryHandshakes(ctx, survey, electionScope) : undefined
   const problems = tls?.problems ?? otherProblems
@@ -90,14 +91,14 @@ export async function judgeElection(
   const [remedy] = next
   const problemText = problems.map(({ message }) => message).join('; ')
   if (problems.length > 0)
-    return { verdict: { well: false, saw: problemText, wanted, ...(remedy && { remedy }) }, next }
+    return { verdict: { passed: false, observed: problemText, expected, ...(remedy && { suggestion: remedy }) }, next }
   const answeringAgents = survey.agents.filter(agentName => survey.reports.has(agentName))
   const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
   const gaps = findSurveyGaps(survey, electionScope)
   const untried = [...gaps.untried, ...(tls?.gaps ?? [])]
-  const saw = [triedText, gaps.down, untried, survey.note ?? []].flat().join('; ')
+  const observed = [triedText, gaps.down, untried, survey.note ?? []].flat().join('; ')
   const warning = tls?.warnings.join('; ')
-  return { verdict: { well: true, saw, wanted, ...(warning && { warning }) }, isPartial: untried.length > 0 }
+  return { verdict: { passed: true, observed, expected, ...(warning && { warning }) }, isPartial: untried.length > 0 }
 }
 
 /** Returns why a running Mesos master was not reached. One that answers, but wants a login, is only mentioned. */
@@ -108,6 +109,6 @@ function findFlagsOutage(survey: ElectionSurvey, masterName: NodeName): unknown 
 
 function describeSilentMaster(ctx: ClusterContext, masterName: NodeName, error: unknown): CheckVerdict {
   const suggestion = findErrorSuggestion(error)
-  const saw = `${masterName} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-  return { well: false, unknown: true, saw, wanted: describeWanted(ctx), ...(suggestion && { remedy: suggestion }) }
+  const observed = `${masterName} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+  return { passed: false, unknown: true, observed, expected: describeWanted(ctx), ...(suggestion && { suggestion }) }
 }

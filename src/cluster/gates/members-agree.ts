@@ -79,10 +79,10 @@ export async function checkAllMembersHaveSameData(
 }
 
 const toFailingVerdict = (memberDataComparison: MemberComparisonResult, expectedText: string): CheckVerdict => ({
-  well: false,
-  saw: `ZooKeeper: ${formatDisagreement(memberDataComparison)}`,
-  wanted: expectedText,
+  passed: false,
+  observed: `ZooKeeper: ${formatDisagreement(memberDataComparison)}`,
+  expected: expectedText,
   ...atThisGate(nameDisagreement(memberDataComparison)),
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-  remedy: afterAbandoningRun(suggestDisagreementFix(memberDataComparison, memberDataComparison.leader)),
+  suggestion: afterAbandoningRun(suggestDisagreementFix(memberDataComparison, memberDataComparison.leader)),
 })

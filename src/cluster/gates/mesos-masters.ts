@@ -13,39 +13,44 @@ import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters: masterNames, except }, ctx) => {
-  const wanted = 'one leader, recovered and known to every master'
+  const expected = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masterNames
       .filter(name => name !== except)
       .map(async masterName => {
         const mesosClient = createNodeServiceHttpClient(ctx, masterName, 'mesos')
-        const [{ standing, logMemberCount }, reportedLeader] = await Promise.all([
+        const [{ state, logMemberCount }, reportedLeader] = await Promise.all([
           getMasterHealth(ctx, masterName),
           fetchReportedLeader(mesosClient),
         ])
-        return { name: masterName, standing, logMemberCount, reportedLeader }
+        return { name: masterName, state, logMemberCount, reportedLeader }
       }),
   )
-  const leaders = rows.filter(({ standing }) => standing === 'leading')
-  const unrecoveredLeaders = rows.filter(({ standing }) => standing === 'elected-not-recovered')
+  const leaders = rows.filter(({ state }) => state === 'leading')
+  const unrecoveredLeaders = rows.filter(({ state }) => state === 'elected-not-recovered')
   const [leader] = leaders
-  const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
+  const suggestion = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecoveredLeaders.length > 0) {
     const notRecoveredText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
-    return { well: false, saw: notRecoveredText, wanted, remedy }
+    return { passed: false, observed: notRecoveredText, expected, suggestion }
   }
   const namesAsLeader =
     (name: string) =>
     ({ reportedLeader }: (typeof rows)[number]) =>
       reportedLeader === ctx.nodes.get(name)?.address || reportedLeader === name
   if (!leader && except && rows.every(namesAsLeader(except)))
-    return { well: true, saw: `the others follow ${except}`, wanted }
+    return { passed: true, observed: `the others follow ${except}`, expected }
   if (!leader || leaders.length > 1) {
-    return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted, remedy }
+    return {
+      passed: false,
+      observed: leader ? `${leaders.length} leaders` : 'no master is leading',
+      expected,
+      suggestion,
+    }
   }
   if (hasLostReplicatedLogQuorum(leader, masterNames.length)) {
     const observed = `${leader.name} leads, but reaches only ${leader.logMemberCount} of ${masterNames.length} replicated logs: it will stop soon`
-    return { well: false, saw: observed, wanted, remedy: suggest`check the other masters:  dcosctl status` }
+    return { passed: false, observed, expected, suggestion: suggest`check the other masters:  dcosctl status` }
   }
   const dissenters = rows.filter(row => !namesAsLeader(leader.name)(row))
   if (dissenters.length > 0) {
@@ -55,13 +60,13 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
       )
       .join(', ')
     return {
-      well: false,
-      saw: `${leader.name} leads, but ${otherLeaderClaimsText}`,
-      wanted,
-      remedy: 'wait a minute until all masters have noticed the new leader',
+      passed: false,
+      observed: `${leader.name} leads, but ${otherLeaderClaimsText}`,
+      expected,
+      suggestion: 'wait a minute until all masters have noticed the new leader',
     }
   }
-  return { well: true, saw: `${leader.name} leads`, wanted }
+  return { passed: true, observed: `${leader.name} leads`, expected }
 }
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters: masterNames }, ctx) => {
@@ -69,14 +74,19 @@ export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async (
   const mastersWithLostLogs = await findMastersWithLostReplicatedLogs(ctx)
   if (mastersWithLostLogs.some(masterName => masterNames.includes(masterName))) {
     const lostLogsText = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
-    return { well: false, saw: lostLogsText, wanted: expectedText, remedy: restoreReplicatedLogsSuggestion }
+    return {
+      passed: false,
+      observed: lostLogsText,
+      expected: expectedText,
+      suggestion: restoreReplicatedLogsSuggestion,
+    }
   }
   return checkEveryNode(
     masterNames,
     {
       passText: `recovered on ${formatNOfNNodes(masterNames, 'master')}`,
-      wanted: expectedText,
-      remedy: unrecoveredMaster =>
+      expected: expectedText,
+      suggestion: unrecoveredMaster =>
         suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([unrecoveredMaster], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
     },
     async masterName => {

@@ -21,13 +21,13 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
     return { marathon: marathonClient, deployments: await fetchDeployments(marathonClient) }
   }).catch((error: unknown) => {
     throw error instanceof Error && provesServiceDown(error)
-      ? Object.assign(error, { remedy: marathonLogsSuggestion })
+      ? Object.assign(error, { suggestion: marathonLogsSuggestion })
       : error
   })
   const deployments = all.filter(
     each => !of || listAffectedIds(each).some(id => of.some(group => isWithinGroup(id, group))),
   )
-  if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
+  if (deployments.length === 0) return { passed: true, observed: 'none', expected: expectedText }
   const apps = [...new Set(deployments.flatMap(listAffectedIds))]
   const routineMs = getGateTimeouts(ctx.file).cluster.within * 1000
   // A start that is missing, or far ahead of this host's clock, does not show that a deployment is new.
@@ -39,12 +39,12 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
   const reasonsText = formatDeploymentWaitReasons(waitingDeployments)
   const toCancel = slow.find(({ id }) => waitingDeployments.some(waiting => waiting.id === id)) ?? slow[0]
   return {
-    well: false,
-    saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
-    wanted: expectedText,
+    passed: false,
+    observed: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
+    expected: expectedText,
     ...atThisGate(deployments.map(({ id }) => `deployment ${id}`)),
     ...(toCancel
-      ? { remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${toCancel.id}` }
-      : { remedy: 'wait for the deployment, which has only just begun', isRoutine: true }),
+      ? { suggestion: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${toCancel.id}` }
+      : { suggestion: 'wait for the deployment, which has only just begun', isRoutine: true }),
   }
 }

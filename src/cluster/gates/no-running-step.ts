@@ -12,12 +12,12 @@ import type { GateCheck } from './checker.ts'
  */
 export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except: ownNode }, ctx) => {
   const [{ agents }, watchedAgents] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
-  const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
+  const active = agents.flatMap(({ name, state }) => (state === 'active' ? [name] : []))
   const agentNames = [...new Set([...active, ...watchedAgents])].filter(name => name !== ownNode && ctx.nodes.has(name))
   const [masterVerdict, agentVerdict] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'fail'),
     checkNoRunningSteps(ctx, agentNames, 'pass'),
   ])
   const passText = 'none on the masters, or on the agents that answer'
-  return masterVerdict ?? agentVerdict ?? { well: true, saw: passText, wanted: 'no step that still runs' }
+  return masterVerdict ?? agentVerdict ?? { passed: true, observed: passText, expected: 'no step that still runs' }
 }

@@ -20,15 +20,15 @@ import { allServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
  * or a restart only the others count, since the step may be what starts that master again.
  */
 export const othersAreWellCheck: GateCheck<'others-are-well'> = async ({ node, others }, ctx, signal, isRetry, run) => {
-  const wanted = 'all other masters healthy'
+  const expected = 'all other masters healthy'
   if (isRetry && run && (await findNodeOutage(ctx, node, true)) === 'whole')
-    return { well: true, saw: `${node} is down, and has to come back first`, wanted }
+    return { passed: true, observed: `${node} is down, and has to come back first`, expected }
   const quorumSize = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorumSize) {
     return {
-      well: false,
-      saw: `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
-      wanted: `${quorumSize} masters, for a quorum`,
+      passed: false,
+      observed: `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
+      expected: `${quorumSize} masters, for a quorum`,
     }
   }
   const [failedPeerVerdicts, runningStepVerdict] = await Promise.all([
@@ -41,23 +41,23 @@ export const othersAreWellCheck: GateCheck<'others-are-well'> = async ({ node, o
   const exhibitorAndZkVerdicts = mayRepairNode(isRetry, run)
     ? []
     : await Promise.all([
-        allServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
-        zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
+        allServingCheck({ type: 'all-serving', masters: allMasters }, ctx, signal),
+        zookeeperQuorumCheck({ type: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], wanted)
+  const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], expected)
   if (!failure) {
-    const passed = runningStepVerdict ?? { well: true, saw: describeHealthy(others), wanted }
+    const passed = runningStepVerdict ?? { passed: true, observed: describeHealthy(others), expected }
     return checkMembersHaveSameData(ctx, node, others, 'restart', passed)
   }
-  if (failedPeerVerdicts.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
-    return { ...failure, remedy: restoreReplicatedLogsSuggestion }
+  if (failedPeerVerdicts.some(({ suggestion }) => suggestion === restoreReplicatedLogsSuggestion))
+    return { ...failure, suggestion: restoreReplicatedLogsSuggestion }
   if (failedPeerVerdicts.length > 0)
-    return { ...failure, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
+    return { ...failure, suggestion: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
     ...failure,
-    saw: `${node} itself is not healthy: ${failure.saw}`,
-    wanted: `${node} and all other masters healthy`,
-    remedy: suggest`${node} was not changed; see what is wrong with it:  dcosctl check`,
+    observed: `${node} itself is not healthy: ${failure.observed}`,
+    expected: `${node} and all other masters healthy`,
+    suggestion: suggest`${node} was not changed; see what is wrong with it:  dcosctl check`,
   }
 }
 
@@ -78,24 +78,29 @@ async function findProblemsOfOthers(
 ): Promise<readonly CheckVerdict[]> {
   if (otherMasters.length === 0) return []
   const zkAndRegistrarVerdicts = await Promise.all([
-    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: otherMasters, unreached: [masterToStop] }, ctx, signal),
-    registrarRecoveredCheck({ ask: 'registrar-recovered', masters: otherMasters }, ctx, signal),
+    zookeeperQuorumCheck({ type: 'zookeeper-quorum', masters: otherMasters, unreached: [masterToStop] }, ctx, signal),
+    registrarRecoveredCheck({ type: 'registrar-recovered', masters: otherMasters }, ctx, signal),
   ])
-  return zkAndRegistrarVerdicts.filter(({ well }) => !well)
+  return zkAndRegistrarVerdicts.filter(({ passed }) => !passed)
 }
 
 /** Passes if the other ZooKeeper servers have all data and can do without this one. */
 export const othersCanFillCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
-  const wanted = `${others.join(' and ')} in sync`
+  const expected = `${others.join(' and ')} in sync`
   const [zookeeperStatuses, runningStepVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, [...others, node]),
     checkNoRunningSteps(ctx, others, 'pass'),
   ])
   if (runningStepVerdict) return runningStepVerdict
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
-    return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
+    return { passed: false, observed: `without ${node}, the others have no quorum`, expected }
   const problem = findQuorumProblemWithout(node, zookeeperStatuses)
   if (problem === undefined)
-    return checkMembersHaveSameData(ctx, node, others, 'rebuild', { well: true, saw: wanted, wanted })
-  return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
+    return checkMembersHaveSameData(ctx, node, others, 'rebuild', { passed: true, observed: expected, expected })
+  return {
+    passed: false,
+    observed: problem,
+    expected,
+    suggestion: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}`,
+  }
 }

@@ -46,9 +46,10 @@ export type OverlayVerdict = CheckVerdict & {
 
 /** @param maxAgentsToAsk asks only this many agents: those that got their subnets last, as the forgotten ones do */
 export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk = Infinity): Promise<OverlayVerdict> {
-  const wanted = 'the subnets that the master has on record'
+  const expected = 'the subnets that the master has on record'
   const masterRecords = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
-  if (!masterRecords) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
+  if (!masterRecords)
+    return { passed: true, observed: 'this cluster has no overlay network', expected, isComplete: true }
   const recordByAddress = new Map(masterRecords.map((record, index) => [record.ip, { ...record, order: index }]))
   const findAgentMismatch = async (agentName: string) => {
     const agentReport = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, agentName, 'agent'))
@@ -56,7 +57,7 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk 
     return agentReport && findOverlayMismatch(agentReport, recordByAddress.get(agentReport.ip), interfaceIps)
   }
   const getRecordIndex = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
-  const inMesos = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
+  const inMesos = (await discoverAgents(ctx)).filter(({ state }) => state !== 'not active')
   const sample = inMesos.toSorted((a, b) => getRecordIndex(a) - getRecordIndex(b)).slice(-maxAgentsToAsk)
   const mismatchPerAgent = await mapParallel(sample, maxParallelNodes, ({ name: agentName }) =>
     findAgentMismatch(agentName).then(
@@ -75,9 +76,9 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk 
     sample.length < inMesos.length && `${formatCount(inMesos.length - sample.length, 'older agent')} not checked`,
   ).join('; ')
   return {
-    well: mismatchedAgents.length === 0,
-    saw: observedText,
-    wanted,
+    passed: mismatchedAgents.length === 0,
+    observed: observedText,
+    expected,
     isComplete: silentAgentNames.length === 0,
     ...(mismatchedAgents[0] && { node: mismatchedAgents[0].name, differences: mismatchTexts }),
   }
@@ -85,13 +86,13 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgentsToAsk 
 
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
-  const { well, saw, wanted, isComplete, differences = [] } = await compareOverlaySubnets(ctx)
+  const { passed, observed, expected, isComplete, differences = [] } = await compareOverlaySubnets(ctx)
   const repairSuggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
   return {
-    well,
-    saw,
-    wanted,
-    ...(!well && { remedy: repairSuggestion, ...atThisGate(differences) }),
-    ...(!isComplete && { warning: `overlay subnets: ${saw}` }),
+    passed,
+    observed,
+    expected,
+    ...(!passed && { suggestion: repairSuggestion, ...atThisGate(differences) }),
+    ...(!isComplete && { warning: `overlay subnets: ${observed}` }),
   }
 }

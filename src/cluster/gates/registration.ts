@@ -45,7 +45,7 @@ export async function probeRegistration(
 
 /** After its maintenance, an agent registers as soon as the present leader gets through. Any master may lead next. */
 export const mastersReachAgentCheck: GateCheck<'masters-reach-agent'> = async ({ node }, ctx) => {
-  const wanted = 'new connections to and from every master'
+  const expected = 'new connections to and from every master'
   const host = await ctx.hosts.host(node)
   const agent = { node, address: host.address, port: agentPort, probes: new HostProbes(host) }
   const results = await Promise.all(
@@ -53,10 +53,11 @@ export const mastersReachAgentCheck: GateCheck<'masters-reach-agent'> = async ({
   )
   const failures = results.flatMap(result => result?.failure ?? [])
   if (failures.length > 0) {
-    const remedy = suggest`allow that, also after a boot, or the next leader loses ${node}; see the firewall's rules:  ${buildSudoExecCommand([node], shell`iptables-save`)}`
-    return { well: false, saw: formatShortList(failures, '; '), wanted, remedy }
+    const suggestion = suggest`allow that, also after a boot, or the next leader loses ${node}; see the firewall's rules:  ${buildSudoExecCommand([node], shell`iptables-save`)}`
+    return { passed: false, observed: formatShortList(failures, '; '), expected, suggestion }
   }
   const triedCount = results.filter(result => result?.wasTried).length
-  if (triedCount > 0) return { well: true, saw: `tried with ${triedCount} of ${results.length} masters`, wanted }
-  return { well: false, unknown: true, saw: 'no master could try them', wanted }
+  if (triedCount > 0)
+    return { passed: true, observed: `tried with ${triedCount} of ${results.length} masters`, expected }
+  return { passed: false, unknown: true, observed: 'no master could try them', expected }
 }

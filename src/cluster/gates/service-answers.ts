@@ -13,11 +13,16 @@ import type { GateCheck } from './checker.ts'
 
 export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, service, answers }, ctx) => {
   const noAnswerReason = await explainNoAnswer(ctx, node, service)
-  const saw = noAnswerReason ?? 'it answers'
-  const wanted = answers ? 'an answer' : 'no answer'
-  if (answers === (noAnswerReason === undefined)) return { well: true, saw, wanted }
+  const observed = noAnswerReason ?? 'it answers'
+  const expected = answers ? 'an answer' : 'no answer'
+  if (answers === (noAnswerReason === undefined)) return { passed: true, observed, expected }
   const restartSuggestion = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
-  return { well: false, saw, wanted, remedy: answers ? suggest`find the cause:  dcosctl status` : restartSuggestion }
+  return {
+    passed: false,
+    observed,
+    expected,
+    suggestion: answers ? suggest`find the cause:  dcosctl status` : restartSuggestion,
+  }
 }
 
 /**

@@ -36,7 +36,12 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
         if (error instanceof StrayServerError) return { name: serverName, mode: 'standalone' }
         const isServerStateUnknown = !provesServiceDown(error)
         const errorRemedy = isServerStateUnknown ? findErrorSuggestion(error) : undefined
-        return { name: serverName, reason: errorMessage(error), isUnknown: isServerStateUnknown, remedy: errorRemedy }
+        return {
+          name: serverName,
+          reason: errorMessage(error),
+          isUnknown: isServerStateUnknown,
+          suggestion: errorRemedy,
+        }
       }
     }),
   )
@@ -47,24 +52,24 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const voterCount = masters.filter(masterName => !isObserver(ctx, masterName)).length
   const out = rows.filter(row => ![...leaders, ...followers, ...observers].includes(row))
   const expectedQuorum = masters.length === 1 ? 'one server, standalone' : `one leader and ${voterCount - 1} followers`
-  const wanted = knowsAllServers ? expectedQuorum : 'every server in the quorum'
+  const expected = knowsAllServers ? expectedQuorum : 'every server in the quorum'
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (standaloneNames.length > 0 && (rows.length > 1 || standaloneNames.some(name => isStray(ctx, name)))) {
     const standaloneText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
-    return { well: false, saw: standaloneText, wanted, remedy: suggest`see what to do:  dcosctl status` }
+    return { passed: false, observed: standaloneText, expected, suggestion: suggest`see what to do:  dcosctl status` }
   }
   if (out.length === 0 && leaders.length === 1) {
     const observersText = observers.map(({ name }) => `, ${name} observes`).join('')
-    return { well: true, saw: `${leaders[0]?.name} leads, ${followers.length} follow${observersText}`, wanted }
+    return { passed: true, observed: `${leaders[0]?.name} leads, ${followers.length} follow${observersText}`, expected }
   }
   // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
   // ask.
   if (out.length === 0 && leaders.length === 0 && skippedMasters.length > 0) {
     const observedText = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
-    return { well: true, saw: observedText, wanted }
+    return { passed: true, observed: observedText, expected }
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
-    return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
+    return { passed: true, observed: `${masters.join(', ')} in the quorum; the leader is another server`, expected }
   const outOfQuorumProblems = out.map(({ name, reason: errorText, isUnknown }) => ({
     node: name,
     message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${errorText ? ` (${errorText})` : ''}`,
@@ -75,9 +80,16 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   if (leaders.length !== 1 && !mayHaveUnseenLeader) problemTexts.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)
-  const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
+  const suggestion =
+    unasked?.suggestion ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: problemTexts.join('; '), wanted, ...(remedy && { remedy }) }
+  return {
+    passed: false,
+    ...(unknown && { unknown }),
+    observed: problemTexts.join('; '),
+    expected,
+    ...(suggestion && { suggestion }),
+  }
 }
 
 export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMasters, except }, ctx) => {
@@ -94,15 +106,15 @@ export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMa
   const leaders = allServers.filter(({ isLeader }) => isLeader).length
   if (isRollingConfig) {
     return {
-      well: false,
-      saw: `${exhibitorEndpoint.label} is rolling out a configuration change`,
-      wanted: 'no configuration change',
-      remedy: `wait until ${exhibitorEndpoint.label} is done`,
+      passed: false,
+      observed: `${exhibitorEndpoint.label} is rolling out a configuration change`,
+      expected: 'no configuration change',
+      suggestion: `wait until ${exhibitorEndpoint.label} is done`,
     }
   }
   if (servingServers.length === masters.length && servers.length === masters.length && leaders === 1) {
     const passwordNote = isRollingConfig === undefined ? ' (password set: status only)' : ''
-    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${passwordNote}`, wanted: expected }
+    return { passed: true, observed: `${servingServers.length} of ${masters.length} serving${passwordNote}`, expected }
   }
   const directZkProbes = await Promise.all(
     servers
@@ -118,10 +130,10 @@ export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMa
       ? await suggestZookeeperFix(ctx, zkDownNodes)
       : directZkProbes[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
   return {
-    well: false,
-    saw: `${servingServers.length} of ${masters.length} serving: ${messages.join(', ')}`,
-    wanted: expected,
-    ...(fixOrWaitSuggestion && { remedy: fixOrWaitSuggestion }),
+    passed: false,
+    observed: `${servingServers.length} of ${masters.length} serving: ${messages.join(', ')}`,
+    expected,
+    ...(fixOrWaitSuggestion && { suggestion: fixOrWaitSuggestion }),
   }
 }
 
@@ -148,10 +160,10 @@ export const zookeeperAtRestCheck: GateCheck<'zookeeper-at-rest'> = async ({ mas
   const quorumStatus = await probeQuorum(ctx)
   if (quorumStatus === 'serves') {
     return {
-      well: false,
-      saw: 'ZooKeeper has a quorum again',
-      wanted: expectedText,
-      remedy: suggest`take a normal backup:  dcosctl backup`,
+      passed: false,
+      observed: 'ZooKeeper has a quorum again',
+      expected: expectedText,
+      suggestion: suggest`take a normal backup:  dcosctl backup`,
     }
   }
   const isBlockedByTls = isTlsRefused(quorumStatus)
@@ -162,16 +174,22 @@ export const zookeeperAtRestCheck: GateCheck<'zookeeper-at-rest'> = async ({ mas
     (quorumStatus.errors.length === listMasterNames(ctx).length || !quorumStatus.errors.every(isTransientOutage))
   ) {
     const observed = `ZooKeeper can't be asked: ${[...new Set(quorumStatus.errors.map(errorMessage))].join('; ')}`
-    return { well: false, unknown: true, saw: observed, wanted: expectedText, remedy: 'make a master reachable by SSH' }
+    return {
+      passed: false,
+      unknown: true,
+      observed,
+      expected: expectedText,
+      suggestion: 'make a master reachable by SSH',
+    }
   }
   const diskStates = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
   const [newestDataMember] = diskStates.filter(hasReadableMemberDisk)
   if (newestDataMember)
     return {
-      well: true,
-      saw: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${newestDataMember.name} has the newest data, up to ${formatHex(newestDataMember.lastZxid)}`,
-      wanted: expectedText,
+      passed: true,
+      observed: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${newestDataMember.name} has the newest data, up to ${formatHex(newestDataMember.lastZxid)}`,
+      expected: expectedText,
     }
   const saw = diskStates.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
-  return { well: false, saw, wanted: expectedText, remedy: 'make a master reachable by SSH' }
+  return { passed: false, observed: saw, expected: expectedText, suggestion: 'make a master reachable by SSH' }
 }

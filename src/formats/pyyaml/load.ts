@@ -29,9 +29,12 @@ export function loadLikePyYaml(yamlText: string): LoadedYaml {
     return construct(parseYamlNodes(normalizedText), 0, { valueCount: 0 })
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error
-    const errors = withUnicodeSpaceErrors(normalizedText, [{ line: error.line, says: error.message }])
-    const { line, says } = errors.findLast(problem => problem.line <= error.line) ?? { ...error, says: error.message }
-    throw new YamlSyntaxError(line, says)
+    const errors = withUnicodeSpaceErrors(normalizedText, [{ line: error.line, message: error.message }])
+    const { line, message } = errors.findLast(problem => problem.line <= error.line) ?? {
+      ...error,
+      message: error.message,
+    }
+    throw new YamlSyntaxError(line, message)
   }
 }
 

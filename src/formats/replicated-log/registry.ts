@@ -10,12 +10,12 @@ const id = z.object({ value: z.string() })
 /** The schema of a time or duration in nanoseconds. Values beyond 2^53 arrive as strings. */
 const nanoseconds = z.object({ nanoseconds: z.union([z.number(), z.string()]).transform(BigInt) })
 const deactivated = z.boolean().default(false)
-const standing = z.object({ deactivated, drain_info: z.object({}).optional() })
-const toStanding = ({ deactivated, drain_info }: z.output<typeof standing>): AgentStanding => ({
+const state = z.object({ deactivated, drain_info: z.object({}).optional() })
+const toStanding = ({ deactivated, drain_info }: z.output<typeof state>): AgentStanding => ({
   ...(deactivated && { deactivated }),
   ...(drain_info && { drained: true }),
 })
-const lost = standing.extend({ id, timestamp: nanoseconds })
+const lost = state.extend({ id, timestamp: nanoseconds })
 const amounts = z.record(z.string(), z.object({ value: z.number() })).optional()
 const resources = z.array(z.object({ name: z.string(), scalar: z.object({ value: z.number() }).optional() })).optional()
 const machineId = z.object({ hostname: z.string().default(''), ip: z.string().default('') })
@@ -30,7 +30,7 @@ const maintenanceWindow = z.object({
 export const mesosRegistrySchema = z.object({
   slaves: z
     .object({
-      slaves: z.array(standing.extend({ info: z.looseObject({ id, hostname: z.string() }) })).default([]),
+      slaves: z.array(state.extend({ info: z.looseObject({ id, hostname: z.string() }) })).default([]),
     })
     .default({ slaves: [] }),
   unreachable: z.object({ slaves: z.array(lost).default([]) }).default({ slaves: [] }),
@@ -157,7 +157,7 @@ const idIn = (parentMessage: ProtobufMessage, idFieldNumber: number) => ({
   value: parentMessage.requiredMessage(idFieldNumber, 'id').requiredText(1, 'value'),
 })
 
-const standingIn = (agentProto: ProtobufMessage, drainField: number, flagField: number): z.output<typeof standing> => ({
+const standingIn = (agentProto: ProtobufMessage, drainField: number, flagField: number): z.output<typeof state> => ({
   deactivated: (agentProto.varint(flagField) ?? 0n) !== 0n,
   drain_info: agentProto.message(drainField, 'drain_info') && {},
 })

@@ -56,7 +56,11 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
         if (upToZxid !== undefined && zxid > upToZxid) return
         if (lastZxid !== undefined && !isNextZxid(lastZxid, zxid)) {
           if (prevEnd?.end.kind === 'torn' || prevEnd?.end.kind === 'hole') yield problem(prevEnd.file, prevEnd.end)
-          yield problem(log.file, { offset, expected: `transaction ${formatHex(lastZxid + 1n)}`, saw: formatHex(zxid) })
+          yield problem(log.file, {
+            offset,
+            expected: `transaction ${formatHex(lastZxid + 1n)}`,
+            observed: formatHex(zxid),
+          })
         }
         lastZxid = zxid
         prevEnd = undefined
@@ -66,9 +70,12 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
   }
 }
 
-const problem = (file: string, { offset, expected: expectedText, saw }: Omit<DamageNote, 'file'>): ChangeLogEntry => ({
+const problem = (
+  file: string,
+  { offset, expected: expectedText, observed }: Omit<DamageNote, 'file'>,
+): ChangeLogEntry => ({
   kind: 'trouble',
-  damage: { file, offset, expected: expectedText, saw },
+  damage: { file, offset, expected: expectedText, observed },
 })
 
 function* effects(transaction: Transaction, txnBody: TxnBody, ephemerals: OwnedPaths): Generator<LoggedChange> {

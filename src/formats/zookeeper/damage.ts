@@ -5,7 +5,7 @@ export interface DamageNote {
   /** The byte offset. For a compressed file, it refers to the uncompressed stream. */
   readonly offset: number
   readonly expected: string
-  readonly saw: string
+  readonly observed: string
 }
 
 export class DamagedFileError extends Error {
@@ -22,7 +22,7 @@ export class DamagedFileError extends Error {
   }
 
   in(fileName: string): DamageNote {
-    return { file: fileName, offset: this.offset, expected: this.expected, saw: this.observed }
+    return { file: fileName, offset: this.offset, expected: this.expected, observed: this.observed }
   }
 }
 
@@ -30,5 +30,5 @@ export const formatHex = (value: bigint | number): string => `0x${value.toString
 
 export const formatDamageNotes = (notes: readonly DamageNote[]): string =>
   notes
-    .map(({ file, offset, expected, saw }) => `${file} at byte ${offset}: expected ${expected}, saw ${saw}`)
+    .map(({ file, offset, expected, observed }) => `${file} at byte ${offset}: expected ${expected}, saw ${observed}`)
     .join('; ')

@@ -146,15 +146,25 @@ async function decodeInOrder(
   const lastZxid = logsResult?.lastZxid ?? snapshotStartZxid
   notes.push(...(logsResult?.notes ?? []))
   if (logsResult && lastZxid < end) {
-    const saw = `logs up to ${formatHex(lastZxid)}`
-    notes.push({ file, offset: 0, expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`, saw })
+    const observed = `logs up to ${formatHex(lastZxid)}`
+    notes.push({
+      file,
+      offset: 0,
+      expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`,
+      observed,
+    })
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
   const logsBreakOff = fuzzEnd === 'at rest' && logsResult?.end === 'open' && !logsResult.isPastSnapshotWrite
   if (logsBreakOff) {
     const expectedText = 'to know which later transactions are partly in this snapshot'
-    notes.push({ file, offset: 0, expected: expectedText, saw: `logs that break off behind ${formatHex(lastZxid)}` })
+    notes.push({
+      file,
+      offset: 0,
+      expected: expectedText,
+      observed: `logs that break off behind ${formatHex(lastZxid)}`,
+    })
   }
   return {
     snapshotStartZxid,

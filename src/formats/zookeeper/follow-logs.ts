@@ -164,12 +164,17 @@ export class LogChainReader {
   #noteEnd(logFileName: string, logEnd: LogEnd): void {
     this.#lastLogEndKind = logEnd.kind
     if (logEnd.kind === 'padding' || logEnd.kind === 'bare-end') return
-    this.#damageNotes.push({ file: logFileName, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
+    this.#damageNotes.push({
+      file: logFileName,
+      offset: logEnd.offset,
+      expected: logEnd.expected,
+      observed: logEnd.observed,
+    })
     if (logEnd.kind === 'damaged') this.hasGap = true
   }
 
   #break(logFileName: string, offset: number, expectedText: string, observedText: string): void {
-    this.#damageNotes.push({ file: logFileName, offset, expected: expectedText, saw: observedText })
+    this.#damageNotes.push({ file: logFileName, offset, expected: expectedText, observed: observedText })
     this.hasGap = true
   }
 }

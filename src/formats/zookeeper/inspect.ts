@@ -120,7 +120,7 @@ export async function rebuildAndVerifyZookeeperTree(
           file: unreachedSnapshot.file,
           offset: 0,
           expected: `logs up to ${formatHex(unreachedSnapshot.zxid)}`,
-          saw: `up to ${formatHex(chain.lastZxid)}`,
+          observed: `up to ${formatHex(chain.lastZxid)}`,
         },
       ])
     return {
@@ -207,16 +207,21 @@ function findReasonForDoubt(baseSnapshot: BaseSnapshot, logResult: TransactionLo
   const file = baseSnapshot.snapshot?.file ?? 'the logs'
   const sawText = `logs up to ${formatHex(logResult.lastZxid)}`
   if (!baseSnapshot.snapshot && logResult.recordCount === 0)
-    return { file, offset: 0, expected: 'a snapshot, or the first transaction', saw: 'neither' }
+    return { file, offset: 0, expected: 'a snapshot, or the first transaction', observed: 'neither' }
   const end = maxZxid(baseSnapshot.fuzzEnd ?? 0n, baseSnapshot.maxStatZxid)
   if (logResult.lastZxid < end)
-    return { file, offset: 0, expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`, saw: sawText }
+    return {
+      file,
+      offset: 0,
+      expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`,
+      observed: sawText,
+    }
   if (baseSnapshot.fuzzEnd !== undefined || logResult.end === 'clean' || logResult.isPastSnapshotWrite) return undefined
   return {
     file,
     offset: 0,
     expected: 'to know which later transactions are partly in this snapshot (say --fuzz-end, if you know)',
-    saw: `no later snapshot before ${formatHex(logResult.lastZxid)}, where the logs break off`,
+    observed: `no later snapshot before ${formatHex(logResult.lastZxid)}, where the logs break off`,
   }
 }
 

@@ -31,13 +31,13 @@ export type LogEnd =
   /** The file ends after a whole record, without padding. */
   | { readonly kind: 'bare-end'; readonly offset: number }
   /** The last record is not complete, and no whole record follows. */
-  | { readonly kind: 'torn'; readonly offset: number; readonly expected: string; readonly saw: string }
+  | { readonly kind: 'torn'; readonly offset: number; readonly expected: string; readonly observed: string }
   /** Zeros after the last record, and then other bytes, which were copied later. */
-  | { readonly kind: 'hole'; readonly offset: number; readonly expected: string; readonly saw: string }
+  | { readonly kind: 'hole'; readonly offset: number; readonly expected: string; readonly observed: string }
   /** The file does not begin like a log, and contains no whole record. */
-  | { readonly kind: 'no-header'; readonly offset: number; readonly expected: string; readonly saw: string }
+  | { readonly kind: 'no-header'; readonly offset: number; readonly expected: string; readonly observed: string }
   /** A record or the header is wrong, and whole records follow. */
-  | { readonly kind: 'damaged'; readonly offset: number; readonly expected: string; readonly saw: string }
+  | { readonly kind: 'damaged'; readonly offset: number; readonly expected: string; readonly observed: string }
 
 export type LogPart =
   | { readonly kind: 'records'; readonly records: readonly LogRecord[] }
@@ -153,11 +153,11 @@ async function endAt(
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
   const isEndMarkerError = error.expected.startsWith('0x42')
-  if (isEndMarkerError && observed === '0x0') return { kind: 'torn', offset, expected: expectedText, saw: observed }
+  if (isEndMarkerError && observed === '0x0') return { kind: 'torn', offset, expected: expectedText, observed }
   const whole = await nextWholeRecord(stream)
-  if (!whole && !isEndMarkerError) return { kind: fallbackLogEndKind, offset, expected: expectedText, saw: observed }
+  if (!whole && !isEndMarkerError) return { kind: fallbackLogEndKind, offset, expected: expectedText, observed }
   const messageSuffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
-  return { kind: 'damaged', offset, expected: expectedText, saw: observed + messageSuffix }
+  return { kind: 'damaged', offset, expected: expectedText, observed: observed + messageSuffix }
 }
 
 /** Searches for the next record with a right checksum. */
@@ -187,7 +187,12 @@ async function zerosOrHole(stream: BufferedStreamReader): Promise<LogEnd> {
     const trailingChunk = stream.bytes.subarray(stream.offset)
     if (!trailingChunk.equals(Buffer.alloc(trailingChunk.length))) {
       const pos = zeroByteCount + trailingChunk.findIndex(byte => byte !== 0)
-      return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${pos} zeros, then other bytes` }
+      return {
+        kind: 'hole',
+        offset,
+        expected: 'a record, or zeros to the end',
+        observed: `${pos} zeros, then other bytes`,
+      }
     }
     zeroByteCount += trailingChunk.length
     stream.take(trailingChunk.length)

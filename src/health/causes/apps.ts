@@ -19,23 +19,23 @@ function describeMissingApps({
   const liveAppCount = getQueryValueIfAnswered(appsQuery)?.all
   const backedUpApps = getQueryValueIfAnswered(backupStatusQuery)?.apps
   if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
-  const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
+  const message = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
   if (volumes?.hasUnknown)
-    return [{ says, next: ['see to the persistent volumes first: an app that you create again gets empty ones'] }]
+    return [{ message, next: ['see to the persistent volumes first: an app that you create again gets empty ones'] }]
   const restore = shell`dcosctl restore ${backedUpApps.backup}`
   const { cannotRestore: refusedRestoreWays = [] } = backedUpApps
   if (liveAppCount > 0 || refusedRestoreWays.includes('path')) {
     if (!refusedRestoreWays.includes('marathon'))
       return [
-        { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
+        { message, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
       ]
     const suggestions = [suggest`look for a backup that can, in each store:  dcosctl backup list`]
-    return [{ says: `${says} That backup can't restore them.`, next: suggestions }]
+    return [{ message: `${message} That backup can't restore them.`, next: suggestions }]
   }
   // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
   return [
     {
-      says,
+      message,
       next: [
         suggest`unless they were meant to go, restore Marathon's znodes:  ${restore} --only path:/marathon --how overwrite`,
       ],
@@ -72,7 +72,7 @@ const tasksFailingRule: DiagnosisRule = {
     return [...Map.groupBy(recentTaskFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
       const failedHostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])
       return {
-        says: `The last task of ${formatShortList(sameFailures.map(({ appId }) => appId))} failed on ${failedHostsText}: "${failureMessage}".`,
+        message: `The last task of ${formatShortList(sameFailures.map(({ appId }) => appId))} failed on ${failedHostsText}: "${failureMessage}".`,
         next: newestBackupId ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackupId}`] : [],
       }
     })
@@ -83,10 +83,10 @@ const tasksFailingRule: DiagnosisRule = {
 function explainHeldVolumes(volumes: ClusterEvidence['volumes'], names: readonly string[]): CauseFoundByRule {
   const wanted = names.map(normalizeServiceName)
   const held = volumes?.onDeactivated.filter(({ service }) => wanted.includes(normalizeServiceName(service))) ?? []
-  if (held.length === 0) return { says: '', next: [] }
+  if (held.length === 0) return { message: '', next: [] }
   const [services, nodes] = [new Set(held.map(({ service }) => service)), new Set(held.map(({ node }) => node))]
   return {
-    says: ` Volumes of ${formatShortList([...services])} are on ${formatShortList([...nodes])}, where no task may start.`,
+    message: ` Volumes of ${formatShortList([...services])} are on ${formatShortList([...nodes])}, where no task may start.`,
     next: [suggest`let them start there:  dcosctl node activate ${[...nodes]}`],
   }
 }
@@ -95,10 +95,10 @@ function explainHeldVolumes(volumes: ClusterEvidence['volumes'], names: readonly
 const noOffersRule: DiagnosisRule = {
   id: 'no-offers',
   find: ({ apps }) =>
-    [...Map.groupBy(getQueryValueIfAnswered(apps)?.withoutOffers ?? [], ({ remedy }) => remedy)].map(
-      ([remedy, [first, ...others]]) => ({
-        says: `${first?.why}.${others.length > 0 ? ` The same holds up ${formatShortList(others.map(({ appId }) => appId))}.` : ''}`,
-        next: [remedy],
+    [...Map.groupBy(getQueryValueIfAnswered(apps)?.withoutOffers ?? [], ({ suggestion }) => suggestion)].map(
+      ([suggestion, [first, ...others]]) => ({
+        message: `${first?.why}.${others.length > 0 ? ` The same holds up ${formatShortList(others.map(({ appId }) => appId))}.` : ''}`,
+        next: [suggestion],
       }),
     ),
 }
@@ -123,7 +123,7 @@ const appsUnhealthyRule: DiagnosisRule = {
     ]
     return [
       {
-        says: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.${held.says}`,
+        message: `Instances of ${formatShortList(unhealthyAppIds)} are missing or fail their health checks.${held.message}`,
         next,
       },
     ]
@@ -137,9 +137,12 @@ const servicesUnhealthyRule: DiagnosisRule = {
     const waiting = volumes?.waitingServices.map(normalizeServiceName) ?? []
     return ((services && getQueryValueIfAnswered(services)) ?? [])
       .filter(({ name, state }) => state === 'unhealthy' && !waiting.includes(normalizeServiceName(name)))
-      .map(({ name, says, next }) => {
+      .map(({ name, message, next }) => {
         const held = explainHeldVolumes(volumes, [name])
-        return { says: `The service ${name} is unhealthy: ${says}.${held.says}`, next: [...held.next, ...next] }
+        return {
+          message: `The service ${name} is unhealthy: ${message}.${held.message}`,
+          next: [...held.next, ...next],
+        }
       })
   },
 }
@@ -147,16 +150,16 @@ const servicesUnhealthyRule: DiagnosisRule = {
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, remedy, lastGoodBackup }) => {
-      const backupId = remedy === undefined ? lastGoodBackup : undefined
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, suggestion, lastGoodBackup }) => {
+      const backupId = suggestion === undefined ? lastGoodBackup : undefined
       const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
       const stuckReason =
         why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${stuckReason ? `: ${stuckReason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
+        message: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${stuckReason ? `: ${stuckReason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
         next: [
           ...(backupId ? [suggest`see what was changed:  dcosctl apps diff ${backupId}`] : []),
-          remedy ?? suggest`roll it back:  dcosctl apps cancel ${id}`,
+          suggestion ?? suggest`roll it back:  dcosctl apps cancel ${id}`,
           suggest`then look again:  dcosctl status`,
         ],
       }
@@ -202,7 +205,7 @@ const appsLostEarlierRule: DiagnosisRule = {
       return []
     return [
       {
-        says: `Marathon has ${live} of the ${oldApps.count} apps that it had in backup ${oldApps.backup}. The newest backup lacks the rest, too.`,
+        message: `Marathon has ${live} of the ${oldApps.count} apps that it had in backup ${oldApps.backup}. The newest backup lacks the rest, too.`,
         next: [
           suggest`see what is missing:  dcosctl backup diff ${oldApps.backup}`,
           suggest`or, if that is meant, take a backup:  dcosctl backup`,

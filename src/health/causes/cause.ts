@@ -32,7 +32,7 @@ export type NodeEvidenceWithClockOffset = NodeDiagnostics & {
 }
 
 /** The run that holds the lock. */
-export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {
+export interface RunEvidence extends Pick<DiagnosedCause, 'message' | 'next'> {
   /** Set if no process executes it, so that services which fail now do so by themselves. */
   readonly pausedRun?: {
     /** The nodes on which the run may have stopped services on purpose. */
@@ -58,7 +58,7 @@ export interface HostEvidence {
   readonly now: Date
 }
 
-export type FailedCheck = Pick<HealthCheckResult, 'id' | 'title' | 'saw' | 'next'>
+export type FailedCheck = Pick<HealthCheckResult, 'id' | 'title' | 'observed' | 'next'>
 
 export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence, 'masters'> {
   /** The last failed task of each unhealthy app. */
@@ -87,7 +87,7 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
 /** The sharp losses that the cluster has now. */
 type LiveLosses = { readonly [P in CountedPart]?: CauseFoundByRule | undefined }
 
-export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
+export type CauseFoundByRule = Pick<DiagnosedCause, 'message' | 'next'> &
   Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
 
 export interface DiagnosisRule<E = ClusterEvidence> {

@@ -67,7 +67,7 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
 const summarizeChecks = ({ at, all, failed }: Awaited<ReturnType<typeof runBasicChecks>>): HealthChecksSummary => ({
   at,
   all,
-  failed: failed.map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
+  failed: failed.map(({ id, observed, unknown }) => ({ id, observed, ...(unknown && { unknown }) })),
 })
 
 async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['checkMode']) {

@@ -51,7 +51,7 @@ const noAnswerYetRule: DiagnosisRule = {
     const pendingNames =
       nodes.length > 0 ? nodes : namedAnswers.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
     const message = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
-    return pendingNames.length === 0 ? [] : [{ nodes, says: message, next: [] }]
+    return pendingNames.length === 0 ? [] : [{ nodes, message, next: [] }]
   },
 }
 
@@ -69,7 +69,7 @@ const createUnexplainedSymptomsRule = (
         evidence.nodes.has(node),
       )
       const fixes = checkFixes.length > 0 ? checkFixes : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
-      return { says: message, nodes, next: fixes, explains: symptoms }
+      return { message, nodes, next: fixes, explains: symptoms }
     })
   },
 })
@@ -126,13 +126,15 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
   }
   const apply = (rules: readonly DiagnosisRule<E>[]): readonly DiagnosedCause[] =>
     rules.flatMap(({ id, find }) =>
-      find(evidence, openSymptoms).map(({ says, next, nodes: causeNodes = [], explains: explainedSymptoms = [] }) => ({
-        id,
-        nodes: causeNodes,
-        says: toSentence(says),
-        next,
-        explains: markExplained(explainedSymptoms),
-      })),
+      find(evidence, openSymptoms).map(
+        ({ message, next, nodes: causeNodes = [], explains: explainedSymptoms = [] }) => ({
+          id,
+          nodes: causeNodes,
+          message: toSentence(message),
+          next,
+          explains: markExplained(explainedSymptoms),
+        }),
+      ),
     )
 
   /** Puts the causes of a paused run's trouble before the run, since they have to be fixed before it can continue. */
@@ -147,7 +149,7 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
     const runSuggestions = causes.some(explainsFailure) ? lockingRun.pausedRun.nextAfterCause : lockingRun.next
-    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: lockingRun.says, next: runSuggestions }])]
+    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ message: lockingRun.message, next: runSuggestions }])]
   }
 
   const addFailedCheckCauses = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
@@ -186,7 +188,13 @@ export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly Diagnosed
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
 export const toDiagnosedCauses = (causeId: string, causes: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
-  causes.map(({ says, next, nodes = [] }) => ({ id: causeId, nodes, says: toSentence(says), next, explains: [] }))
+  causes.map(({ message, next, nodes = [] }) => ({
+    id: causeId,
+    nodes,
+    message: toSentence(message),
+    next,
+    explains: [],
+  }))
 
 /**
  * Turns a message into a sentence with a full stop. Only known first words are capitalized, so that node names keep

@@ -45,4 +45,4 @@ export const describeUnexplainedChecks = (
     ? []
     : failedChecks
         .filter(({ id }) => !findCauseOfCheck(id, causes))
-        .map(({ title, saw, next }) => ({ says: `The check "${title}" fails: ${saw}`, next }))
+        .map(({ title, observed, next }) => ({ message: `The check "${title}" fails: ${observed}`, next }))

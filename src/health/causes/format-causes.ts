@@ -24,8 +24,10 @@ export const wrapChange = (changeText: string, wrapColumns = defaultWrapColumns)
 
 /** Nodes with the same cause share a sentence. */
 function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
-  const mergedTexts = mergeNodeProblems(causes.map(({ nodes, says }) => ({ node: nodes.join(', '), message: says })))
-  return mergedTexts.length === causes.length ? causes.map(({ says }) => says) : mergedTexts.map(merged => `${merged}.`)
+  const mergedTexts = mergeNodeProblems(causes.map(({ nodes, message }) => ({ node: nodes.join(', '), message })))
+  return mergedTexts.length === causes.length
+    ? causes.map(({ message }) => message)
+    : mergedTexts.map(merged => `${merged}.`)
 }
 
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>

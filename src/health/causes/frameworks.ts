@@ -38,10 +38,12 @@ const frameworkDisconnected: DiagnosisRule = {
     const { frameworks: allFrameworks } = evidence
     if (!allFrameworks) return []
     const { marathonLeader, otherFrameworks } = allFrameworks
-    const says = describeDisconnectedMarathon(allFrameworks)
-    if (says !== undefined) {
+    const message = describeDisconnectedMarathon(allFrameworks)
+    if (message !== undefined) {
       const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
-      return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
+      return openSymptoms.has('frameworks')
+        ? [{ nodes: [marathonLeader], message, next, explains: ['frameworks'] }]
+        : []
     }
     const lostFrameworkNames = otherFrameworks
       .filter(({ canLaunchTasks, runningTasks, name }) => !canLaunchTasks && (runningTasks > 0 || name === 'metronome'))
@@ -49,7 +51,7 @@ const frameworkDisconnected: DiagnosisRule = {
     if (lostFrameworkNames.length === 0) return []
     return [
       {
-        says: `Mesos has lost the scheduler of ${formatShortList(lostFrameworkNames)}. Its tasks keep running, but none is replaced.`,
+        message: `Mesos has lost the scheduler of ${formatShortList(lostFrameworkNames)}. Its tasks keep running, but none is replaced.`,
         next: [
           ...suggestRestoringSchedulers(evidence, lostFrameworkNames),
           suggest`see its state; if it was removed on purpose, clean up after it:  dcosctl frameworks list`,
@@ -68,7 +70,11 @@ export const ghostTasksRule: DiagnosisRule = {
 
     const { marathonLeader } = evidence.frameworks
     return [
-      { nodes: [marathonLeader], says: `${describeGhostTasks(ghosts)}.`, next: [suggestForGhostTasks(marathonLeader)] },
+      {
+        nodes: [marathonLeader],
+        message: `${describeGhostTasks(ghosts)}.`,
+        next: [suggestForGhostTasks(marathonLeader)],
+      },
     ]
   },
 }

@@ -41,7 +41,7 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
     return [
       {
         nodes: fullDiskNodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${nonZookeeperFileNotes.join('')} With room it starts by itself. ${describeOldFiles(prunableDisks)}`,
+        message: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${nonZookeeperFileNotes.join('')} With room it starts by itself. ${describeOldFiles(prunableDisks)}`,
         next: [...suggestPruningMembers(prunableDisks), ...otherDisks.map(suggestFreeingSpace)],
         explains: fullDiskNodes.map((node): Symptom => `zookeeper:${node}`),
       },
@@ -105,7 +105,7 @@ const diskFull: DiagnosisRule<HostEvidence> = {
         .filter(({ hasZookeeper, lacksInodes }) => !hasZookeeper || lacksInodes)
         .map(({ mount, lacksInodes }) => ({
           nodes: [node],
-          says: `${mount} on ${node} ${lacksInodes ? 'has no inodes left: it holds too many files' : 'is full'}.`,
+          message: `${mount} on ${node} ${lacksInodes ? 'has no inodes left: it holds too many files' : 'is full'}.`,
           next: [lacksInodes ? suggestCountingFiles(node, mount) : suggestDiskPrune(node, mount, member)],
           explains: findUnhealthyUnits(evidence, openSymptoms).flatMap(unhealthyUnit =>
             unhealthyUnit.node === node && unhealthyUnit.log?.includes('No space left') ? [unhealthyUnit.symptom] : [],
@@ -132,7 +132,7 @@ export const noLoginRule: DiagnosisRule<HostEvidence> = {
       const [{ node = '', trouble = '' } = {}] = sameMessageRefusals
       return {
         nodes: refusingNodes,
-        says: replaceNodeName(trouble, node, formatShortList(refusingNodes)),
+        message: replaceNodeName(trouble, node, formatShortList(refusingNodes)),
         next: sameMessageRefusals.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
         explains: refusingNodes.flatMap(nodeName =>
           (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((service): Symptom => `${service}:${nodeName}`),
@@ -149,7 +149,7 @@ const frozen: DiagnosisRule<HostEvidence> = {
       .filter(({ state }) => state === 'frozen')
       .map(unit => ({
         nodes: [unit.node],
-        says: `${unit.label} is frozen: its process was stopped by a signal.${
+        message: `${unit.label} is frozen: its process was stopped by a signal.${
           unit.service === 'zookeeper' && hasZookeeperQuorum(evidence) ? ' The cluster works with the others.' : ''
         }`,
         next: [suggestRestart('restart it', unit)],
@@ -186,7 +186,7 @@ const clock: DiagnosisRule<HostEvidence> = {
       return [
         {
           nodes: [node],
-          says: `The clock of ${node} ${clockProblemText}.`,
+          message: `The clock of ${node} ${clockProblemText}.`,
           next: nextSteps,
           explains: isZookeeperBlocked ? [`zookeeper:${node}`] : [],
         },
@@ -203,7 +203,7 @@ const certificate: DiagnosisRule<HostEvidence> = {
         .filter(({ expiresAt }) => Date.parse(expiresAt) < evidence.now.getTime())
         .map(({ path, expiresAt }) => ({
           nodes: [inspectedNode],
-          says: `The certificate ${path} on ${inspectedNode} expired at ${formatUtcMinute(expiresAt)}.`,
+          message: `The certificate ${path} on ${inspectedNode} expired at ${formatUtcMinute(expiresAt)}.`,
           next: [
             suggest`have it renewed; see who issued it:  ${buildSudoExecCommand([inspectedNode], shell`openssl x509 -noout -issuer -in ${path}`)}`,
           ],

@@ -32,7 +32,7 @@ export const mastersLostRule: DiagnosisRule = {
     return [
       {
         nodes: lostNames,
-        says: `${replacedMastersText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
+        message: `${replacedMastersText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
         next: [
           suggest`if they were lost and replaced; it shows a plan first:  dcosctl recover latest`,
           'else compare the cluster file with the machines: masters, cluster.id',
@@ -52,7 +52,7 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
     return [
       {
         nodes: nodesHeldByRecovery,
-        says: message,
+        message,
         next: [suggest`start a new one:  dcosctl recover latest`],
         explains: listClusterSymptoms(evidence, []),
       },
@@ -80,7 +80,7 @@ export const replicatedLogsLostRule: DiagnosisRule = {
     return [
       {
         nodes: lostLogMasters,
-        says: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogMasters)}.`,
+        message: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogMasters)}.`,
         next: [
           restoreReplicatedLogsSuggestion,
           suggest`or, if they were installed again, also etcd and the users:  dcosctl recover latest`,

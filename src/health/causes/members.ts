@@ -44,11 +44,11 @@ const zookeeperStandalone: DiagnosisRule<HostEvidence> = {
       evidenceByNode.size === 0
         ? 'give it its server lines back'
         : suggest`see what has changed, and give it its server lines back:  dcosctl node diff ${nodes.slice(0, 1)}`
-    const remedies = memberFaults ? strays.flatMap(({ fault }) => fault?.remedy ?? []).slice(0, 1) : [lookAtLines]
+    const remedies = memberFaults ? strays.flatMap(({ fault }) => fault?.suggestion ?? []).slice(0, 1) : [lookAtLines]
     return [
       {
         nodes,
-        says: strays.some(({ isServing }) => isServing)
+        message: strays.some(({ isServing }) => isServing)
           ? `${label} runs standalone: ${reason}. Clients may write to ${treesText}, and what they write there reaches no other member.`
           : `${label} would start standalone: ${reason}.`,
         next: [
@@ -68,12 +68,12 @@ const wrongMyid: DiagnosisRule<HostEvidence> = {
   find: (evidence, openSymptoms) =>
     [...(evidence.memberFaults ?? [])]
       .filter(([, { kind }]) => kind === 'myid')
-      .map(([node, { reason, remedy }]) => {
+      .map(([node, { reason, suggestion }]) => {
         const downUnit = findUnhealthyUnits(evidence, openSymptoms).find(unit => unit.node === node)
         return {
           nodes: [node],
-          says: `ZooKeeper on ${node} ${downUnit ? "can't join the others" : 'would not join the others after a restart'}: ${reason}.`,
-          next: [remedy, ...(downUnit ? [suggestRestart('then restart it', downUnit)] : [])],
+          message: `ZooKeeper on ${node} ${downUnit ? "can't join the others" : 'would not join the others after a restart'}: ${reason}.`,
+          next: [suggestion, ...(downUnit ? [suggestRestart('then restart it', downUnit)] : [])],
           explains: [`zookeeper:${node}`],
         }
       }),

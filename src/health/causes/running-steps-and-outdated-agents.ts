@@ -14,7 +14,7 @@ export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' |
       .filter(({ run, silentSeconds = 0 }) => run !== activeRunName || silentSeconds >= reportStepSilenceAfterSeconds)
       .map(step => ({
         nodes: [step.node],
-        says: `The step ${formatRunningStep(step)}`,
+        message: `The step ${formatRunningStep(step)}`,
         next: suggestForRunningStep(step),
         // The step may have stopped these services, and nobody should start them while it runs.
         explains: (['zookeeper', 'mesos', 'marathon', 'agent'] as const).map(kind => `${kind}:${step.node}` as const),
@@ -35,7 +35,7 @@ export const outdatedAgentsRule: DiagnosisRule = {
           : `${runsOrRun} DC/OS ${agentDcosVersion}, and the masters ${masterDcosVersion}`
       return {
         nodes: agentNames,
-        says: `${formatShortList(agentNames)} ${mismatchDescription}`,
+        message: `${formatShortList(agentNames)} ${mismatchDescription}`,
         next: [suggest`upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade`],
       }
     }),

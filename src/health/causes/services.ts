@@ -35,7 +35,7 @@ const zookeeperLogEmpty = ruleForUnits('zookeeper-log-empty', ['zookeeper'], (zo
   if (emptyLog === undefined || getServiceFailure(zookeeperUnit, evidence)?.lacksQuorum) return false
   const removal = buildSudoExecCommand([node], shell`find ${emptyLog} -maxdepth 0 -size -16c -delete`)
   return {
-    says: `${label} can't start: its newest log is empty, as a full disk leaves it: ${emptyLog}`,
+    message: `${label} can't start: its newest log is empty, as a full disk leaves it: ${emptyLog}`,
     next: [
       suggest`make sure that the disk has room, and delete that file, which loses nothing:  ${removal}`,
       suggestRestart(state === 'stopped' ? 'then start it' : 'if it does not start by itself', zookeeperUnit),
@@ -50,7 +50,7 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (zooke
     ) === zookeeperUnit.node
   return (
     logShowsCorruption(zookeeperUnit.log) && {
-      says: `${zookeeperUnit.label} can't read its files: "${zookeeperUnit.log}".`,
+      message: `${zookeeperUnit.label} can't read its files: "${zookeeperUnit.log}".`,
       next: areOtherMembersServing
         ? [suggest`rebuild it from the other servers:  dcosctl restore --only zookeeper --node ${zookeeperUnit.node}`]
         : [
@@ -70,7 +70,7 @@ const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], zookeeperUnit => {
   const dataFolders = isDcosUnit(zookeeperUnit) ? [zookeeperDataLocation.root] : ownerMismatch.folders
   const chownCommand = buildSudoExecCommand([node], shell`chown -RP -- ${`${ownerMismatch.wanted}:`} ${dataFolders}`)
   return {
-    says: `${label} can't use its files: some belong to ${ownerMismatch.found}, not to ${ownerMismatch.wanted}.`,
+    message: `${label} can't use its files: some belong to ${ownerMismatch.found}, not to ${ownerMismatch.wanted}.`,
     next:
       state === 'stopped'
         ? [suggest`give them back:  ${chownCommand}`, suggestRestart('then start it', zookeeperUnit)]
@@ -105,18 +105,18 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
     const allMasters = evidence.masters.filter(({ name }) => !unsteadyNodes.includes(name))
 
     const tlsRefusals = allMasters.flatMap(({ name: masterName, zookeeper: zkModeAnswer }) =>
-      'trouble' in zkModeAnswer && zkModeAnswer.remedy !== undefined && openSymptoms.has(`zookeeper:${masterName}`)
-        ? [{ name: masterName, errorText: zkModeAnswer.trouble, remedy: zkModeAnswer.remedy }]
+      'trouble' in zkModeAnswer && zkModeAnswer.suggestion !== undefined && openSymptoms.has(`zookeeper:${masterName}`)
+        ? [{ name: masterName, errorText: zkModeAnswer.trouble, suggestion: zkModeAnswer.suggestion }]
         : [],
     )
-    return [...Map.groupBy(tlsRefusals, ({ remedy }) => String(remedy)).values()].map(sameRemedyRefusals => {
+    return [...Map.groupBy(tlsRefusals, ({ suggestion }) => String(suggestion)).values()].map(sameRemedyRefusals => {
       const nodeNames = sameRemedyRefusals.map(({ name }) => name)
       const otherNodesSuffix = nodeNames.length > 1 ? `. The same goes for ${formatShortList(nodeNames.slice(1))}` : ''
       const symptoms = nodeNames.map(node => `zookeeper:${node}` as const)
       return {
         nodes: nodeNames,
-        says: `${sameRemedyRefusals[0]?.errorText}${otherNodesSuffix}`,
-        next: sameRemedyRefusals.slice(0, 1).map(({ remedy }) => remedy),
+        message: `${sameRemedyRefusals[0]?.errorText}${otherNodesSuffix}`,
+        next: sameRemedyRefusals.slice(0, 1).map(({ suggestion }) => suggestion),
         explains: symptoms,
       }
     })
@@ -128,13 +128,13 @@ const zookeeperCutOff = ruleForUnits(
   ['zookeeper'],
   (zookeeperUnit, evidence) =>
     getServiceFailure(zookeeperUnit, evidence)?.lacksQuorum === true && {
-      says: `${zookeeperUnit.label} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(zookeeperUnit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
+      message: `${zookeeperUnit.label} runs, but agrees with no other on a leader. It needs their ports ${isDcosUnit(zookeeperUnit) ? '2888 and 3888' : 'in the server lines of zoo.cfg'}.`,
       next: [suggestNetworkCheck(zookeeperUnit, evidence), suggestReadingLog(zookeeperUnit, zookeeperUnit.nodes)],
     },
 )
 
 const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (agentUnit, evidence) => ({
-  says: `${agentUnit.label} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
+  message: `${agentUnit.label} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
   next: [
     suggestNetworkCheck(agentUnit, evidence),
     suggestReadingLog(agentUnit, agentUnit.nodes),
@@ -154,7 +154,7 @@ const logDamaged = ruleForUnits(
       ({ name, mesos }) =>
         name === node || (mesos && 'value' in mesos && (mesos.value === 'leading' || mesos.value === 'standby')),
     ) && {
-      says: `${label} can't read its replicated log: "${journalText}".`,
+      message: `${label} can't read its replicated log: "${journalText}".`,
       next: [suggest`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],
     },
 )
@@ -162,10 +162,10 @@ const logDamaged = ruleForUnits(
 const agentRefused: DiagnosisRule = {
   id: 'agent-refused',
   find: ({ agents: agentsQuery }) =>
-    (getQueryValueIfAnswered(agentsQuery)?.refusals ?? []).map(({ node, why, remedy }) => ({
+    (getQueryValueIfAnswered(agentsQuery)?.refusals ?? []).map(({ node, why, suggestion }) => ({
       nodes: [node],
-      says: why,
-      next: [remedy],
+      message: why,
+      next: [suggestion],
       explains: [`agent:${node}`],
     })),
 }
@@ -178,7 +178,9 @@ const agentReplaced: DiagnosisRule = {
       const nodes = 'node' in lostAgent.host ? [lostAgent.host.node] : []
       if (!forgetAgentSuggestion) return []
       const summary = describeUnreachableAgent(lostAgent)
-      return [{ nodes, says: summary, next: [forgetAgentSuggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
+      return [
+        { nodes, message: summary, next: [forgetAgentSuggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] },
+      ]
     }),
 }
 
@@ -187,7 +189,7 @@ const agentTwice: DiagnosisRule = {
   find: ({ agents: agentsQuery }) =>
     (getQueryValueIfAnswered(agentsQuery)?.twice ?? []).map(duplicateAgentName => ({
       nodes: [duplicateAgentName],
-      says: `${duplicateAgentName} has a new id in Mesos, which still waits for its old one.`,
+      message: `${duplicateAgentName} has a new id in Mesos, which still waits for its old one.`,
       next: [suggest`wait some minutes until Mesos gives that up, then look again:  dcosctl status`],
       explains: [`agent:${duplicateAgentName}`],
     })),
@@ -223,7 +225,7 @@ export const zookeeperMembersDisagreeRule = {
     return [
       {
         nodes: findDivergedMembers(memberComparison),
-        says: `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}.`,
+        message: `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}.`,
         next: [suggestDisagreementFix(memberComparison, memberComparison.leader)],
       },
     ]

@@ -70,19 +70,22 @@ const describeExit = ({ exitText, exitCount, excerpt: logText }: ProcessExit): s
 const stopped: UnitRule = (failedUnit, { now }) => {
   const { state, label, seconds, node, unit, exit, log } = failedUnit
   if (state !== 'stopped') return false
-  if (failedUnit.isLost) return { says: `${label} has no container.`, next: [createContainerSuggestion] }
+  if (failedUnit.isLost) return { message: `${label} has no container.`, next: [createContainerSuggestion] }
   if (unit === undefined)
     return {
-      says: `${label} does not run${exit ? describeExit(exit) : ''}.${formatLogNote(failedUnit)}`,
+      message: `${label} does not run${exit ? describeExit(exit) : ''}.${formatLogNote(failedUnit)}`,
       next: [suggestReadingLog(failedUnit, [node]), suggestRestart('then start it', failedUnit)],
     }
   const stoppedSinceText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
-  const says = `${label} ${stoppedSinceText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.${formatLogNote(failedUnit)}`
+  const message = `${label} ${stoppedSinceText}${exit ? ` (${exit.exitText})${quote(log)}` : ''}.${formatLogNote(failedUnit)}`
   const startCommand = buildSudoExecCommand([node], shell`systemctl start --no-block ${unit}`)
-  if (!exit || isDcosUnit(failedUnit)) return { says, next: [suggest`start it:  ${startCommand}`] }
+  if (!exit || isDcosUnit(failedUnit)) return { message, next: [suggest`start it:  ${startCommand}`] }
 
-  return { says, next: [suggestReadingLog(failedUnit, [node]), suggest`fix the cause, and start it:  ${startCommand}`] }
+  return {
+    message,
+    next: [suggestReadingLog(failedUnit, [node]), suggest`fix the cause, and start it:  ${startCommand}`],
+  }
 }
 
 /**
@@ -92,7 +95,7 @@ const stopped: UnitRule = (failedUnit, { now }) => {
 const portTaken: UnitRule = ({ label, node, log, portHolder }) =>
   portHolder !== undefined &&
   logShowsPortInUse(log) && {
-    says: `${label} can't start: process ${portHolder.pid} (${portHolder.name}) has its port ${portHolder.port}.`,
+    message: `${label} can't start: process ${portHolder.pid} (${portHolder.name}) has its port ${portHolder.port}.`,
     next: [
       suggest`see what that is:  ${buildSudoExecCommand([node], shell`systemctl status ${portHolder.pid}`)}`,
       suggest`then, if nobody needs it, end it:  ${buildSudoExecCommand([node], shell`kill ${portHolder.pid}`)}`,
@@ -113,7 +116,7 @@ const failing: UnitRule = (unit, evidence) => {
     : 'fails each time it starts'
   const noLeaderSuffix = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
   return {
-    says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}${log === undefined ? formatLogNote(unit) : ''}`,
+    message: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}${log === undefined ? formatLogNote(unit) : ''}`,
     next: [suggestReadingLog(unit, nodes)],
   }
 }
@@ -128,7 +131,7 @@ const outOfHeap: UnitRule = (unit, { masters }) => {
       ? "in its service's settings"
       : 'as in conf/java.env'
   return {
-    says: `${unit.label} runs out of heap${quote(unit.log)}.${others.length > 0 ? ` The same data is on ${formatFullList(others)}, which may be next.` : ''}`,
+    message: `${unit.label} runs out of heap${quote(unit.log)}.${others.length > 0 ? ` The same data is on ${formatFullList(others)}, which may be next.` : ''}`,
     next: [
       `raise Java's -Xmx on ${formatFullList(masters.map(({ name }) => name))}, ${where}`,
       suggestRestart('then restart it', unit),
@@ -166,7 +169,7 @@ const starting: UnitRule = (unit, hostEvidence) => {
     // Waiting does not help one that listens already.
     !(hostEvidence.hasNewBlockingRule && unit.state === 'running' && unit.closedPort === undefined) &&
     !getServiceFailure(unit, hostEvidence)?.isPending && {
-      says: `${unit.label} ${startupStateText}, and is not ready yet.`,
+      message: `${unit.label} ${startupStateText}, and is not ready yet.`,
       next: [suggest`wait a minute, then look again:  dcosctl status`],
     }
   )
@@ -177,7 +180,7 @@ const hung: UnitRule = (unit, evidence) => {
   const isPortClosed = unit.closedPort !== undefined && serviceQueryFailure?.isPending !== true
   return (
     (isPortClosed || serviceQueryFailure?.isSilent === true) && {
-      says: isPortClosed
+      message: isPortClosed
         ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.${formatLogNote(unit)}`
         : `${unit.label} runs, but does not answer.`,
       next: [suggestReadingLog(unit, unit.nodes), suggestRestart('then, if it is not just busy, restart it', unit)],
@@ -217,7 +220,7 @@ const unitFailing: DiagnosisRule = {
       const start = suggest`start it:  ${buildSudoExecCommand(failingNodes, shell`systemctl start --no-block ${unit}`)}`
       return {
         nodes: failingNodes,
-        says: `${unit} on ${formatShortList(failingNodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
+        message: `${unit} on ${formatShortList(failingNodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
         next: [...(exit ? [suggestReadingLog(firstFailure, failingNodes)] : []), ...(isStopped ? [start] : [])],
       }
     })
@@ -240,7 +243,7 @@ export const unitUncheckedRule: DiagnosisRule = {
         const command = buildSudoExecCommand(nodes, shell`systemctl status ${units[0] ?? ''}`)
         return {
           nodes,
-          says: `${formatShortList(units)} on ${formatShortList(nodes)} ${reason}.`,
+          message: `${formatShortList(units)} on ${formatShortList(nodes)} ${reason}.`,
           next: [suggest`ask systemd yourself:  ${command}`],
         }
       }),
@@ -254,7 +257,7 @@ const etcdUnhealthy: DiagnosisRule = {
     if (node === undefined) return []
     const message = `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`
     const suggestions = [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`]
-    return [{ nodes: [node], says: message, next: suggestions }]
+    return [{ nodes: [node], message, next: suggestions }]
   },
 }
 

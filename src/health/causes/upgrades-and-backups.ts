@@ -15,7 +15,7 @@ export const mixedMasterVersionsRule: DiagnosisRule = {
     const masterDcosVersions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
     masterDcosVersions.delete('unknown')
     const message = `The masters run different versions: ${[...masterDcosVersions].toSorted().join(' and ')}.`
-    return masterDcosVersions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
+    return masterDcosVersions.size > 1 ? [{ message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
   },
 }
 
@@ -23,10 +23,10 @@ export const storeUnreadableRule: DiagnosisRule<Pick<ClusterEvidence, 'backup'>>
   id: 'store-unusable',
   find({ backup }) {
     if ('value' in backup || backup.isPending) return []
-    const next = backup.remedy
-      ? [backup.remedy, suggest`then take a backup:  dcosctl backup`]
+    const next = backup.suggestion
+      ? [backup.suggestion, suggest`then take a backup:  dcosctl backup`]
       : [suggest`see what to do:  dcosctl backup list`]
-    return [{ says: `The backups can't be read: ${backup.trouble}`, next }]
+    return [{ message: `The backups can't be read: ${backup.trouble}`, next }]
   },
 }
 
@@ -38,7 +38,7 @@ const storeUnusable: DiagnosisRule = {
       .map(cause =>
         evidence.localHost.hasBackupStore
           ? cause
-          : { says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions },
+          : { message: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions },
       ),
 }
 
@@ -58,7 +58,10 @@ const backupFailed: DiagnosisRule = {
       return []
     if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
     return [
-      { says: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`, next: [suggest`take a backup:  dcosctl backup`] },
+      {
+        message: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`,
+        next: [suggest`take a backup:  dcosctl backup`],
+      },
     ]
   },
 }
@@ -85,7 +88,9 @@ const backupMissing: DiagnosisRule = {
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
       const incompleteMessage = "The newest backup can't restore everything."
-      return newest.isOutdated ? [{ says: incompleteMessage, next: [suggest`take a new backup:  dcosctl backup`] }] : []
+      return newest.isOutdated
+        ? [{ message: incompleteMessage, next: [suggest`take a new backup:  dcosctl backup`] }]
+        : []
     }
     const otherHostPrefix = newest && newest.host !== localSetup.hostName ? `on ${newest.host}, ` : ''
     const next = [
@@ -96,7 +101,7 @@ const backupMissing: DiagnosisRule = {
         : suggest`then ${otherHostPrefix}see why no scheduled backup was taken:  dcosctl backup schedule show`,
     ]
     return [
-      { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
+      { message: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
     ]
   },
 }
@@ -105,7 +110,7 @@ const backupUnusable: DiagnosisRule = {
   id: 'backup-unusable',
   find: evidence =>
     (getQueryValueIfAnswered(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
-      says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
+      message: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
       next: [
         suggest`see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
         ...(hasMainStoreProblem(evidence) ? [] : [suggest`take a backup:  dcosctl backup`]),
@@ -115,7 +120,7 @@ const backupUnusable: DiagnosisRule = {
 
 export const describeBackupScheduleProblem = (status: BackupScheduleStatus | undefined): readonly CauseFoundByRule[] =>
   (status?.problems ?? []).slice(0, 1).map(scheduleProblem => ({
-    says: `Backups are scheduled on this host, but ${scheduleProblem}`,
+    message: `Backups are scheduled on this host, but ${scheduleProblem}`,
     next: [suggest`see what is wrong with the schedule:  dcosctl backup schedule show`],
   }))
 

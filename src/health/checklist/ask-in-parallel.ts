@@ -44,11 +44,11 @@ export async function askHealthChecks(
       const checkStartMs = performance.now()
       const checkThreshold = limits[id] ?? check.limit?.usual ?? 0
       const runAttempt = (isFirst: boolean) => (isFirst ? sharedAttempt : startAttempt()).answer(check, checkThreshold)
-      const { well: healthy, remedy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
-      const truncatedMessage = truncateMessage(finding.saw)
-      const next = finding.next ?? (remedy ? [remedy] : [])
+      const { passed: healthy, suggestion, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
+      const truncatedMessage = truncateMessage(finding.observed)
+      const next = finding.next ?? (suggestion ? [suggestion] : [])
       const seconds = Math.round(performance.now() - checkStartMs) / 1000
-      return { id, title, category, severity, healthy, ...finding, saw: truncatedMessage, next, source, seconds }
+      return { id, title, category, severity, healthy, ...finding, observed: truncatedMessage, next, source, seconds }
     }),
   )
   await Promise.all([discoverAgentsPromise, saveMetrics?.(sharedAttempt.observed)])
@@ -74,9 +74,15 @@ async function awaitFinding(pendingFinding: Promise<HealthFinding>, abortSignal:
     if (settledFinding) return settledFinding.value
     throw new OperationError('no answer within the time limit')
   } catch (error) {
-    const remedy = findErrorSuggestion(error)
+    const suggestion = findErrorSuggestion(error)
     const unknownField = !provesServiceDown(error) && ({ unknown: true } as const)
-    return { well: false, ...unknownField, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
+    return {
+      passed: false,
+      ...unknownField,
+      observed: errorMessage(error),
+      expected: 'an answer',
+      ...(suggestion && { suggestion }),
+    }
   }
 }
 
@@ -94,13 +100,16 @@ async function runCheckWithRetries(
   waitToRecheck: WaitBeforeRecheck | undefined,
 ): Promise<HealthFinding> {
   let finding = await runAttempt(true)
-  if (finding.well || !retrySpec || !waitToRecheck) return finding
-  for (let attemptCount = 1; !finding.well && attemptCount < retrySpec.times; attemptCount++) {
+  if (finding.passed || !retrySpec || !waitToRecheck) return finding
+  for (let attemptCount = 1; !finding.passed && attemptCount < retrySpec.times; attemptCount++) {
     await waitToRecheck(retrySpec.apart, id)
     finding = await runAttempt(false)
   }
-  if (finding.well) return finding
-  return { ...finding, saw: `${finding.saw}, ${retrySpec.times} times in ${(retrySpec.times - 1) * retrySpec.apart} s` }
+  if (finding.passed) return finding
+  return {
+    ...finding,
+    observed: `${finding.observed}, ${retrySpec.times} times in ${(retrySpec.times - 1) * retrySpec.apart} s`,
+  }
 }
 
 export const waitBeforeRecheck: WaitBeforeRecheck = (delaySeconds, checkId) =>

@@ -11,9 +11,9 @@ import type { PerNodeResult } from './health-check-data.ts'
 
 interface FindingTexts {
   /** The text to report if no node has a problem. */
-  readonly saw: string
-  readonly wanted: string
-  readonly remedy: Suggestion
+  readonly observed: string
+  readonly expected: string
+  readonly suggestion: Suggestion
 }
 
 interface NodeProblem extends Problem {
@@ -27,7 +27,7 @@ interface NodeProblem extends Problem {
  */
 export function combineNodeAnswers<T>(
   nodeAnswers: readonly PerNodeResult<T>[],
-  { saw: sawIfHealthy, wanted, remedy }: FindingTexts,
+  { observed: sawIfHealthy, expected, suggestion }: FindingTexts,
   findNodeProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const problems: NodeProblem[] = []
@@ -39,18 +39,18 @@ export function combineNodeAnswers<T>(
       else if (problem) problems.push({ node, ...problem })
     } else problems.push({ node, message: stripNodeName(answer), isUnknown: !answer.isDown })
   }
-  if (problems.length === 0) return { well: true, saw: sawIfHealthy, wanted }
+  if (problems.length === 0) return { passed: true, observed: sawIfHealthy, expected }
   const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
     ([sharedMessage, sameMessageProblems]) => `${formatNodes(sameMessageProblems)}: ${sharedMessage}`,
   )
   const areAllStatesUnknown = problems.every(({ isUnknown }) => isUnknown)
   const worstSeverity = findWorstSeverity(problems)
   return {
-    well: false,
+    passed: false,
     ...(areAllStatesUnknown && { unknown: areAllStatesUnknown }),
-    saw: formatShortList(problemTexts, '; '),
-    wanted: areAllStatesUnknown ? 'an answer' : wanted,
-    remedy,
+    observed: formatShortList(problemTexts, '; '),
+    expected: areAllStatesUnknown ? 'an answer' : expected,
+    suggestion,
     ...(worstSeverity && { severity: worstSeverity }),
   }
 }
@@ -72,7 +72,7 @@ function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefin
  */
 export function evaluateRespondingNodes<T>(
   nodeAnswers: readonly PerNodeResult<T>[],
-  { saw, wanted, remedy }: FindingTexts,
+  { observed, expected, suggestion }: FindingTexts,
   noAnswerRemedy: Suggestion,
   findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
@@ -83,10 +83,10 @@ export function evaluateRespondingNodes<T>(
     const isUnknown = failedAnswers.some(({ isDown }) => !isDown)
     const noAnswerText = `no node answers; ${firstFailedAnswer.node}: ${stripNodeName(firstFailedAnswer)}`
     const unknownField = isUnknown && { unknown: isUnknown }
-    return { well: false, ...unknownField, saw: noAnswerText, wanted: 'an answer', remedy: noAnswerRemedy }
+    return { passed: false, ...unknownField, observed: noAnswerText, expected: 'an answer', suggestion: noAnswerRemedy }
   }
-  const messageIfHealthy = firstFailedAnswer ? `${saw}; no answer from ${formatNodes(failedAnswers)}` : saw
-  return combineNodeAnswers(successfulAnswers, { saw: messageIfHealthy, wanted, remedy }, findProblem)
+  const messageIfHealthy = firstFailedAnswer ? `${observed}; no answer from ${formatNodes(failedAnswers)}` : observed
+  return combineNodeAnswers(successfulAnswers, { observed: messageIfHealthy, expected, suggestion }, findProblem)
 }
 
 /** What a check has not seen of the agents. */
@@ -108,15 +108,15 @@ export function withAgentGaps(
   { sampleNote, areAgentsUnlisted, silentAgents = [] }: AgentGaps,
   ownSeverity: Severity,
 ): HealthFinding {
-  if (!finding.well || (!areAgentsUnlisted && silentAgents.length === 0))
-    return sampleNote === undefined ? finding : { ...finding, saw: `${finding.saw}; ${sampleNote}` }
+  if (!finding.passed || (!areAgentsUnlisted && silentAgents.length === 0))
+    return sampleNote === undefined ? finding : { ...finding, observed: `${finding.observed}; ${sampleNote}` }
   return {
-    well: false,
+    passed: false,
     unknown: true,
     severity: ownSeverity === 'error' ? 'warning' : ownSeverity,
-    saw: areAgentsUnlisted ? 'no master names the agents' : `no answer from ${formatShortList(silentAgents)}`,
-    wanted: 'an answer from every active agent',
-    remedy: suggest`see why:  dcosctl status`,
+    observed: areAgentsUnlisted ? 'no master names the agents' : `no answer from ${formatShortList(silentAgents)}`,
+    expected: 'an answer from every active agent',
+    suggestion: suggest`see why:  dcosctl status`,
   }
 }
 

@@ -28,18 +28,18 @@ export const withoutRepeatedLoginErrors = (
 ): readonly HealthCheckResult[] =>
   checkResults.map(result => ({
     ...result,
-    saw: causes
+    observed: causes
       .filter(({ id }) => id === noLoginRule.id)
-      .reduce((saw, { says }) => saw.replaceAll(says.replace(/\.$/, ''), 'no login'), result.saw),
+      .reduce((observed, { message }) => observed.replaceAll(message.replace(/\.$/, ''), 'no login'), result.observed),
   }))
 
 export function formatCheckTable(checkResults: readonly HealthCheckResult[], useColours: boolean): string {
   const tableRows = checkResults.flatMap(checkResult => {
-    const { id, healthy: passed, saw, wanted, cause: causeId } = checkResult
-    if (passed) return [[colourize.green('healthy', useColours), id, saw]]
+    const { id, healthy: passed, observed, expected, cause: causeId } = checkResult
+    if (passed) return [[colourize.green('healthy', useColours), id, observed]]
     return [
-      [formatState(checkResult, useColours), id, saw + formatCauseSuffix(causeId)],
-      ['', '', `wanted: ${wanted}`],
+      [formatState(checkResult, useColours), id, observed + formatCauseSuffix(causeId)],
+      ['', '', `wanted: ${expected}`],
     ]
   })
   return formatTable(['', 'check', 'seen'], tableRows, [9, 20], useColours)
@@ -60,10 +60,16 @@ export function formatFailedChecksPage(
   useColours: boolean,
 ): string {
   const failed = results.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const mergedFailures = [...Map.groupBy(failed, ({ saw }) => saw).values()].flatMap(([check, ...sameTextChecks]) =>
-    check
-      ? [{ ...check, saw: [check.saw, sameTextChecks.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
-      : [],
+  const mergedFailures = [...Map.groupBy(failed, ({ observed }) => observed).values()].flatMap(
+    ([check, ...sameTextChecks]) =>
+      check
+        ? [
+            {
+              ...check,
+              observed: [check.observed, sameTextChecks.map(({ id }) => id).join(', ')].filter(Boolean).join('; also '),
+            },
+          ]
+        : [],
   )
   return [
     ...(mergedFailures.length > 0 ? [formatCheckTable(mergedFailures, useColours), ''] : []),
@@ -138,11 +144,19 @@ function summarizeFailures(cluster: string, failures: readonly HealthCheckResult
   ].flat()
 }
 
-export const explainHealthCheck = ({ id, title, severity, why, source: docsUrl, limit, remedy }: HealthCheck): string =>
+export const explainHealthCheck = ({
+  id,
+  title,
+  severity,
+  why,
+  source: docsUrl,
+  limit,
+  suggestion,
+}: HealthCheck): string =>
   [
     `${title} (${id}, ${severity})`,
     why,
-    ...(remedy === undefined ? [] : [prefixSuggestion('What to do: ', remedy)]),
+    ...(suggestion === undefined ? [] : [prefixSuggestion('What to do: ', suggestion)]),
     ...(limit ? [`Limit: ${limit.usual} ${limit.unit}; yours goes into the cluster file: checks.limits.${id}`] : []),
     `Source: ${docsUrl}`,
   ].join('\n')

@@ -77,7 +77,7 @@ export function createHealthCheckDataSource(
   /** The sample of active agents to log in to; `sampleNote` describes the agents that are skipped. */
   const getAgentSample = memoize(async () => {
     const { agents: sampled, drained: _, ...skippedInfo } = await sampleAgents(ctx)
-    return { active: sampled.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...skippedInfo }
+    return { active: sampled.flatMap(({ name, state }) => (state === 'active' ? [name] : [])), ...skippedInfo }
   })
   const listSilentAgents = (answers: readonly PerNodeResult<unknown>[]) =>
     answers.flatMap(answer => ('trouble' in answer && !masters.includes(answer.node) ? answer.node : []))
@@ -89,8 +89,8 @@ export function createHealthCheckDataSource(
     return readLockFromFirstServingMember(surveyCtx)
   }
   const loadBackupCatalog = memoize(() => getBackupCatalog(ctx))
-  const runGateCheck = <A extends ClusterCheck['ask']>(gateCheck: Extract<ClusterCheck, { ask: A }>) =>
-    clusterGateChecks[gateCheck.ask](gateCheck, ctx, signal)
+  const runGateCheck = <A extends ClusterCheck['type']>(gateCheck: Extract<ClusterCheck, { type: A }>) =>
+    clusterGateChecks[gateCheck.type](gateCheck, ctx, signal)
   return {
     ctx,
     masters,

@@ -33,7 +33,7 @@ export interface HealthCheck {
   /** The source of the check's recommendation or limit, usually a documentation URL. */
   readonly source: string
   /** The usual fix, if it doesn't depend on the finding. */
-  readonly remedy?: Suggestion
+  readonly suggestion?: Suggestion
   /** Retries: the check only fails after `times` failed attempts in a row, `apart` seconds apart. */
   readonly looks?: { readonly times: number; readonly apart: number }
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
@@ -43,7 +43,7 @@ export interface HealthCheck {
 }
 
 /** The result of one check, as `check --json` prints it. */
-export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
+export interface HealthCheckResult extends Omit<CheckVerdict, 'passed' | 'suggestion'> {
   readonly id: string
   readonly title: string
   readonly category: HealthCategory

@@ -17,8 +17,8 @@ import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.t
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
   /** The text to report if no host has a problem. */
   readonly okText: string
-  readonly wanted: string
-  readonly remedy: Suggestion
+  readonly expected: string
+  readonly suggestion: Suggestion
   findProblem(hostFacts: HostFacts, threshold: number, nowMs: number): NodeCheckProblem
 }
 
@@ -28,12 +28,12 @@ type HostsQuery = (
 
 const defineHostCheck =
   (fetchHostFactAnswers: HostsQuery) =>
-  ({ okText, wanted, remedy, findProblem, ...checkFields }: HostCheck): HealthCheck => ({
+  ({ okText, expected, suggestion, findProblem, ...checkFields }: HostCheck): HealthCheck => ({
     ...checkFields,
-    remedy,
+    suggestion,
     async ask(dataSource, threshold) {
       const { hosts, ...agentGaps } = await fetchHostFactAnswers(dataSource)
-      const wording = { saw: okText, wanted, remedy }
+      const wording = { observed: okText, expected, suggestion }
       const overallFinding = evaluateRespondingNodes(hosts, wording, runLoginCheckSuggestion, oneHostFacts =>
         findProblem(oneHostFacts, threshold, dataSource.now),
       )
@@ -59,9 +59,9 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
     const { hosts: hostAnswers, ...agentGaps } = await inspectNodes()
     const sshLoginSuggestion = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
     const wording = {
-      saw: `${hostAnswers.length} of ${hostAnswers.length} can be reached`,
-      wanted: 'a login and sudo on every node',
-      remedy: sshLoginSuggestion,
+      observed: `${hostAnswers.length} of ${hostAnswers.length} can be reached`,
+      expected: 'a login and sudo on every node',
+      suggestion: sshLoginSuggestion,
     }
     const overallFinding = combineNodeAnswers(hostAnswers, wording, () => undefined)
     return withAgentGaps(overallFinding, agentGaps, 'error')
@@ -78,9 +78,9 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
   async ask({ findStepProblems }) {
     const { problems: nodeAnswers, ...agentGaps } = await findStepProblems()
     const wording = {
-      saw: 'systemd answers, and all programs are there',
-      wanted: 'no error',
-      remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
+      observed: 'systemd answers, and all programs are there',
+      expected: 'no error',
+      suggestion: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
     const overallFinding = evaluateRespondingNodes(nodeAnswers, wording, runLoginCheckSuggestion, problem => problem)
     return withAgentGaps(overallFinding, agentGaps, 'error')
@@ -96,9 +96,9 @@ export const survivesRebootHealthCheck: HealthCheck = {
   source: 'https://www.freedesktop.org/software/systemd/man/latest/bootup.html',
   async ask({ inspectBoots }) {
     const { hosts: bootAnswers, ...agentGaps } = await inspectBoots()
-    const { suggestion: remedy = 'see what starts it, in cloud-init, rc.local or cron' } =
+    const { suggestion = 'see what starts it, in cloud-init, rc.local or cron' } =
       getSuccessfulAnswerValues(bootAnswers).find(({ problem }) => problem) ?? {}
-    const wording = { wanted: survivesRebootWanted, saw: survivesRebootWanted, remedy }
+    const wording = { expected: survivesRebootWanted, observed: survivesRebootWanted, suggestion }
     const overallFinding = evaluateRespondingNodes(
       bootAnswers,
       wording,

@@ -45,12 +45,22 @@ export const buildTimestampGauge = (
 export function formatChecksAsJunit(cluster: string, results: readonly HealthCheckResult[], failOn: Severity): string {
   const failsPipeline = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)
   const testCaseElements = results.map(checkResult => {
-    const { id, category, healthy: passed, severity, unknown: isUnknown, saw, wanted, next, seconds } = checkResult
+    const {
+      id,
+      category,
+      healthy: passed,
+      severity,
+      unknown: isUnknown,
+      observed,
+      expected,
+      next,
+      seconds,
+    } = checkResult
     const testCaseStartTag = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
     if (passed) return `${testCaseStartTag}/>`
     const outcomeTag = failsPipeline(checkResult) ? 'failure' : 'skipped'
     const typeAttribute = failsPipeline(checkResult) ? ` type="${severity}"` : ''
-    const message = [`${isUnknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, ...next].join('; ')
+    const message = [`${isUnknown ? 'unknown' : severity}: ${observed} (wanted: ${expected})`, ...next].join('; ')
     return `${testCaseStartTag}>\n    <${outcomeTag}${typeAttribute} message="${escapeXml(message)}"/>\n  </testcase>`
   })
   const failureCount = results.filter(failsPipeline).length

@@ -35,7 +35,7 @@ export async function runChecksWithDiagnosis(
     ...check,
     ask(dataSource, checkThreshold) {
       const pendingFinding = check.ask(dataSource, checkThreshold)
-      if (isDiagnosedCheck(check.id)) pendingFinding.then(({ well }) => well || diagnoseOnce(), diagnoseOnce)
+      if (isDiagnosedCheck(check.id)) pendingFinding.then(({ passed }) => passed || diagnoseOnce(), diagnoseOnce)
       return pendingFinding
     },
   })

@@ -38,5 +38,5 @@ const agentListTimeoutMs = 15_000
 async function listConnectedAgents(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const createTimeoutError = () => new OperationError('Mesos has not listed its agents')
   const allAgents = await withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), createTimeoutError).catch(() => [])
-  return allAgents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name]))
+  return allAgents.flatMap(({ name, state }) => (state === 'not active' ? [] : [name]))
 }

@@ -157,8 +157,8 @@ async function runLossChecks(ctx: ClusterContext): Promise<readonly HealthCheckR
   const lossChecks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ findsLoss }) => findsLoss)
   const results = await askHealthChecks(ctx, lossChecks)
   return results.filter(
-    ({ healthy, severity, saw }, index) =>
-      !healthy && severity !== 'note' && results.findIndex(other => other.saw === saw) === index,
+    ({ healthy, severity, observed }, index) =>
+      !healthy && severity !== 'note' && results.findIndex(other => other.observed === observed) === index,
   )
 }
 

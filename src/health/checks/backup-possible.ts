@@ -11,7 +11,7 @@ import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
 import { getRunbookTraits, isRestoreRunbook } from '../../plan/runbooks.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
-const wanted = 'a backup under a lock'
+const expected = 'a backup under a lock'
 
 const planBackup = (ctx: ClusterContext, flags: BackupMethodFlags) =>
   planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { ...flags, waitsForQuorum: false }, '')
@@ -38,25 +38,31 @@ export const backupPossibleHealthCheck: HealthCheck = {
     const lockProblem = await lockProblemPromise
     if (backupPlanOrError.lock === 'reading')
       return lockProblem
-        ? { well: false, unknown: true, saw: `can't tell: ${lockProblem.message}`, wanted }
-        : { well: true, saw: 'under the lock in ZooKeeper', wanted }
+        ? { passed: false, unknown: true, observed: `can't tell: ${lockProblem.message}`, expected }
+        : { passed: true, observed: 'under the lock in ZooKeeper', expected }
     const lockRefusal = isZookeeperRefusal(lockProblem) ? lockProblem : undefined
     const lockKindText = backupPlanOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
-    const wording = { saw: lockRefusal ? `${lockKindText}; ${lockRefusal.message}` : lockKindText, wanted }
+    const wording = { observed: lockRefusal ? `${lockKindText}; ${lockRefusal.message}` : lockKindText, expected }
     if (lockRefusal instanceof AuthFailedError)
-      return { ...wording, well: false, severity: 'warning', wanted: 'a login that works', remedy: lockRefusal.remedy }
-    if (backupPlanOrError.lock !== 'none') return { ...wording, well: true }
+      return {
+        ...wording,
+        passed: false,
+        severity: 'warning',
+        expected: 'a login that works',
+        suggestion: lockRefusal.suggestion,
+      }
+    if (backupPlanOrError.lock !== 'none') return { ...wording, passed: true }
     const suggestion = findErrorSuggestion(lockRefusal)
-    return { ...wording, well: false, severity: 'note', ...(suggestion !== undefined && { remedy: suggestion }) }
+    return { ...wording, passed: false, severity: 'note', ...(suggestion !== undefined && { suggestion }) }
   },
 }
 
 /** Backups are taken beside a paused run, wait for an active one, and are refused after one has died. */
 const describeHeldLock = ({ runbook, run: runName, driver }: LockHolderInfo): HealthFinding => ({
-  well: false,
-  saw: `not now: ${runbook} ${runName} holds the lock${driver ? '' : ', and its process is gone'}`,
-  wanted,
-  remedy: suggest`see ${driver ? 'how far it is' : 'how to continue or end it'}:  dcosctl status`,
+  passed: false,
+  observed: `not now: ${runbook} ${runName} holds the lock${driver ? '' : ', and its process is gone'}`,
+  expected,
+  suggestion: suggest`see ${driver ? 'how far it is' : 'how to continue or end it'}:  dcosctl status`,
   ...(driver && { severity: 'note' }),
 })
 
@@ -68,11 +74,11 @@ async function describeRefusedBackup(
   const canBackUpViaApi = await planBackup(ctx, { probeLock, way: 'api' }).then(Boolean, () => false)
   const suggestion = findErrorSuggestion(error)
   return {
-    well: false,
-    saw: `${canBackUpViaApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
-    wanted,
+    passed: false,
+    observed: `${canBackUpViaApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
+    expected,
     ...(canBackUpViaApi && { severity: 'note' }),
-    ...(suggestion !== undefined && { remedy: suggestion }),
+    ...(suggestion !== undefined && { suggestion }),
   }
 }
 
@@ -86,20 +92,27 @@ export const restoreFinishedHealthCheck: HealthCheck = {
   why: 'Until a restore has ended, clients may read a mix of old and new data, and a backup would copy that.',
   source: 'our own rule',
   async ask({ ctx, getLockHolder }) {
-    const wanted = 'no restore that has begun and not ended'
+    const expected = 'no restore that has begun and not ended'
     let holder: LockHolderInfo | undefined
     try {
       holder = await getLockHolder()
     } catch (error) {
       // Other checks fail if there is no quorum or no login.
-      return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${errorMessage(error)}`, wanted }
+      return {
+        passed: false,
+        unknown: true,
+        severity: 'note',
+        observed: `can't tell: ${errorMessage(error)}`,
+        expected,
+      }
     }
-    if (!holder || !isRestoreRunbook(holder.runbook)) return { well: true, saw: 'no restore holds the lock', wanted }
+    if (!holder || !isRestoreRunbook(holder.runbook))
+      return { passed: true, observed: 'no restore holds the lock', expected }
     const { name: clusterName, id: clusterId } = ctx.file.cluster
     const suggestions =
       holder.cluster === clusterId
         ? suggestForLock(holder, holder.driver, getWorkstationInfo(clusterName, holder.run))
         : suggestForOtherClusterLock(holder)
-    return { well: false, saw: describeLockHolder(holder), wanted, next: suggestions }
+    return { passed: false, observed: describeLockHolder(holder), expected, next: suggestions }
   },
 }

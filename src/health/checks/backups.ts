@@ -18,10 +18,10 @@ const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-c
 
 /** The finding when there is no backup. It is only a note, because `backup-fresh` already warns. */
 const noBackupFinding = (expectedText: string): HealthFinding => ({
-  well: false,
-  saw: 'there is no backup',
-  wanted: expectedText,
-  remedy: suggest`take a backup:  dcosctl backup`,
+  passed: false,
+  observed: 'there is no backup',
+  expected: expectedText,
+  suggestion: suggest`take a backup:  dcosctl backup`,
   severity: 'note',
 })
 
@@ -44,13 +44,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: `${documentation} (our own limit)`,
     limit: { usual: 24, unit: 'hours' },
     async ask({ runGate, findUndeleteHint, getNewestBackup }, maxAgeHours) {
-      const freshness = await runGate({ ask: 'backup-fresh', atMost: maxAgeHours * 3600 })
-      const undeleteHint = freshness.well || (await getNewestBackup()) ? undefined : await findUndeleteHint()
-      if (!undeleteHint || !freshness.remedy) return freshness
+      const freshness = await runGate({ type: 'backup-fresh', atMost: maxAgeHours * 3600 })
+      const undeleteHint = freshness.passed || (await getNewestBackup()) ? undefined : await findUndeleteHint()
+      if (!undeleteHint || !freshness.suggestion) return freshness
       return {
         ...freshness,
-        saw: `${freshness.saw}. ${undeleteHint.says}`,
-        next: [undeleteHint.next, prefixSuggestion('else ', freshness.remedy)],
+        observed: `${freshness.observed}. ${undeleteHint.message}`,
+        next: [undeleteHint.next, prefixSuggestion('else ', freshness.suggestion)],
       }
     },
   },
@@ -65,10 +65,11 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const damagedSinceLastGood = await findDamagedBackups()
       const expectedText = 'no damaged backup after the newest good one'
       const [newestDamaged] = damagedSinceLastGood
-      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted: expectedText }
+      if (newestDamaged === undefined)
+        return { passed: true, observed: 'no new one is damaged', expected: expectedText }
       const suggestion = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
       const saw = `damaged: ${formatShortList(damagedSinceLastGood.map(({ backup }) => backup))} (${newestDamaged.why})`
-      return { well: false, saw, wanted: expectedText, remedy: suggestion }
+      return { passed: false, observed: saw, expected: expectedText, suggestion }
     },
   },
   {
@@ -80,9 +81,9 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'To restore a cluster you need ZooKeeper, the replicated logs of Mesos and the apps of Marathon, and to restore its users the IAM database. To install a master again, you need config.yaml and ip-detect.',
     source: documentation,
     async ask({ getNewestBackup }) {
-      const wanted = 'everything that the cluster has, and genconf, in the newest backup'
+      const expected = 'everything that the cluster has, and genconf, in the newest backup'
       const newestBackup = await getNewestBackup()
-      if (!newestBackup) return noBackupFinding(wanted)
+      if (!newestBackup) return noBackupFinding(expected)
       const mesosLogsVerdict = checkReplicatedLogsRestorable(newestBackup.manifest)
       const missingPartLabels = [
         ...requiredParts.flatMap(([partLabel, restoreKind]) =>
@@ -93,12 +94,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         ...getFailedAndExcludedComponents(newestBackup.manifest).map(({ what }) => what),
         ...newestBackup.damaged,
       ]
-      if (missingPartLabels.length === 0) return { well: true, saw: `${newestBackup.backup} has everything`, wanted }
+      if (missingPartLabels.length === 0)
+        return { passed: true, observed: `${newestBackup.backup} has everything`, expected }
       return {
-        well: false,
-        saw: `${newestBackup.backup} lacks ${missingPartLabels.join(', ')}`,
-        wanted,
-        remedy: suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
+        passed: false,
+        observed: `${newestBackup.backup} lacks ${missingPartLabels.join(', ')}`,
+        expected,
+        suggestion: suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
       }
     },
   },
@@ -115,13 +117,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const newestBackup = await getNewestBackup()
       if (!newestBackup) return noBackupFinding(expectedText)
       const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
-      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted: expectedText }
+      if (!firstIncompleteLog) return { passed: true, observed: 'none was seen', expected: expectedText }
       const observed = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
-        well: false,
-        saw: observed,
-        wanted: expectedText,
-        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
+        passed: false,
+        observed,
+        expected: expectedText,
+        suggestion: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
       }
     },
   },
@@ -133,12 +135,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'A backup contains all secrets of the cluster: passwords in apps, keys, and in DC/OS Enterprise the secret store with its key.',
     source: `${documentation} (our advice)`,
     async ask({ getNewestBackup }) {
-      const wanted = 'backups encrypted with age'
+      const expected = 'backups encrypted with age'
       const newest = await getNewestBackup()
-      if (!newest) return noBackupFinding(wanted)
-      if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
+      if (!newest) return noBackupFinding(expected)
+      if (newest.manifest.encryption !== 'none')
+        return { passed: true, observed: `${newest.backup} is encrypted`, expected }
       const suggestion = 'list your age public keys under `encryption` in the cluster file'
-      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: suggestion }
+      return { passed: false, observed: `${newest.backup} is not encrypted`, expected, suggestion }
     },
   },
   {
@@ -149,11 +152,11 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'Backups are encrypted with public keys, so they succeed even if nobody has a private key any more. Only opening one proves that somebody has. The proof lasts until that backup is pruned, or the keys under `encryption` change.',
     source: `${documentation} (our advice)`,
     async ask({ ctx, getNewestBackup, getVerifiedBackups }) {
-      const wanted = 'a backup for the keys under `encryption` that was opened'
+      const expected = 'a backup for the keys under `encryption` that was opened'
       const { encryption: recipients = 'none' } = ctx.file
-      if (recipients === 'none') return { well: true, saw: 'backups need no key', wanted }
+      if (recipients === 'none') return { passed: true, observed: 'backups need no key', expected }
       const newest = await getNewestBackup()
-      if (!newest) return noBackupFinding(wanted)
+      if (!newest) return noBackupFinding(expected)
       const isForRecipients = ({ manifest }: AssessedBackup) =>
         manifest.objects.some(
           ({ content }) => content.kind === 'cluster-file' && toKeyList(content.recipients) === toKeyList(recipients),
@@ -162,13 +165,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         one => one.verification?.reached.opened && isForRecipients(one),
       )
       const openedOn = opened?.verification?.reached.opened?.slice(0, 10)
-      if (opened) return { well: true, saw: `${opened.backup} was opened on ${openedOn}`, wanted }
+      if (opened) return { passed: true, observed: `${opened.backup} was opened on ${openedOn}`, expected }
       const open = formatOpenCommand({ backup: 'latest', encryption: 'age' })
       const steps = isForRecipients(newest)
         ? [suggest`open one:  ${open}`]
         : [suggest`take a backup for these keys:  dcosctl backup`, suggest`then open it:  ${open}`]
       const saw = 'no backup in the store was opened with the present keys'
-      return { well: false, saw, wanted, next: steps }
+      return { passed: false, observed: saw, expected, next: steps }
     },
   },
   {
@@ -179,9 +182,11 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'A backup on a disk of the cluster is lost with the cluster. In a bucket without versioning, anybody with the key that writes backups can delete them.',
     source: documentation,
     async ask({ assessStore }) {
-      const { saw, remedy } = await assessStore()
-      const wanted = 'backups outside the cluster, in a bucket that keeps versions'
-      return remedy === undefined ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
+      const { observed: saw, suggestion: remedy } = await assessStore()
+      const expected = 'backups outside the cluster, in a bucket that keeps versions'
+      return remedy === undefined
+        ? { passed: true, observed: saw, expected }
+        : { passed: false, observed: saw, expected, suggestion: remedy }
     },
   },
 ]

@@ -36,9 +36,9 @@ const defineBasicCheck = ({ gate: buildGate, ...checkFields }: GateBackedCheck):
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
 async function checkMarathon({ ctx, masters, runGate }: HealthCheckDataSource): Promise<HealthFinding> {
-  const onAllMasters = await runGate({ ask: 'marathon-connected', masters })
-  const onLeader = onAllMasters.well ? onAllMasters : await runGate({ ask: 'marathon-connected', masters: [] })
-  if (!onLeader.well) return onLeader
+  const onAllMasters = await runGate({ type: 'marathon-connected', masters })
+  const onLeader = onAllMasters.passed ? onAllMasters : await runGate({ type: 'marathon-connected', masters: [] })
+  if (!onLeader.passed) return onLeader
 
   const [apps, frameworks] = await Promise.all([
     findMarathonLeader(ctx).then(({ marathon }) => fetchAppStatuses(marathon)),
@@ -47,13 +47,13 @@ async function checkMarathon({ ctx, masters, runGate }: HealthCheckDataSource): 
   const ghosts = await findGhostTasks(ctx, frameworks, countRunningTasks(apps))
   if (ghosts.length > 0)
     return {
-      well: false,
-      saw: describeGhostTasks(ghosts),
-      wanted: 'a task in Mesos for each instance that Marathon calls running',
-      remedy: suggestForGhostTasks(frameworks.marathonLeader),
+      passed: false,
+      observed: describeGhostTasks(ghosts),
+      expected: 'a task in Mesos for each instance that Marathon calls running',
+      suggestion: suggestForGhostTasks(frameworks.marathonLeader),
     }
 
-  return onAllMasters.well ? onAllMasters : { ...onAllMasters, severity: 'warning' }
+  return onAllMasters.passed ? onAllMasters : { ...onAllMasters, severity: 'warning' }
 }
 
 async function checkOneVersion({ ctx, masters: masterNames }: HealthCheckDataSource): Promise<HealthFinding> {
@@ -69,8 +69,8 @@ async function checkOneVersion({ ctx, masters: masterNames }: HealthCheckDataSou
     ...(versionCount === 2 && { severity: 'note' }),
     ...(versionCount > 2 && { severity: 'warning' }),
   }
-  const saw = [verdict.saw, sampleNote ?? []].flat().join('; ')
-  return { ...withAgentGaps(finding, { areAgentsUnlisted }, 'error'), saw }
+  const observed = [verdict.observed, sampleNote ?? []].flat().join('; ')
+  return { ...withAgentGaps(finding, { areAgentsUnlisted }, 'error'), observed }
 }
 
 export const basicHealthChecks: readonly HealthCheck[] = [
@@ -80,7 +80,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'masters',
     why: `${exhibitorEndpoint.label} runs ZooKeeper on the masters. While one master is not serving, the next failure can stop the whole cluster.`,
     source: upgradeDocsUrl,
-    gate: ({ masters }) => ({ ask: 'all-serving', masters }),
+    gate: ({ masters }) => ({ type: 'all-serving', masters }),
   }),
   defineBasicCheck({
     id: 'zookeeper-quorum',
@@ -88,7 +88,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'zookeeper',
     why: 'Mesos and Marathon keep their state in ZooKeeper. Without a quorum, they stop working.',
     source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
-    gate: ({ masters }) => ({ ask: 'zookeeper-quorum', masters }),
+    gate: ({ masters }) => ({ type: 'zookeeper-quorum', masters }),
   }),
   defineBasicCheck({
     id: 'one-mesos-leader',
@@ -97,7 +97,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     why: "Without a leader, no new task can start, and frameworks don't learn that a task has ended.",
     source: 'https://mesos.apache.org/documentation/latest/high-availability/',
     looks: { times: 3, apart: 10 },
-    gate: ({ masters }) => ({ ask: 'one-mesos-leader', masters }),
+    gate: ({ masters }) => ({ type: 'one-mesos-leader', masters }),
   }),
   defineBasicCheck({
     id: 'registrar-recovered',
@@ -105,7 +105,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'mesos',
     why: 'The masters keep the list of agents in a replicated log, which a majority of them needs. If fewer have it, the leader stops at the next change to the list.',
     source: upgradeDocsUrl,
-    gate: ({ masters }) => ({ ask: 'registrar-recovered', masters }),
+    gate: ({ masters }) => ({ type: 'registrar-recovered', masters }),
   }),
   defineBasicCheck({
     id: 'agents-registered',
@@ -113,7 +113,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'agents',
     why: "Tasks keep running on an agent that Mesos can't reach, but nobody controls them. After some minutes they are started again elsewhere.",
     source: upgradeDocsUrl,
-    gate: () => ({ ask: 'agents-registered', wanted: 'all-known' }),
+    gate: () => ({ type: 'agents-registered', expected: 'all-known' }),
   }),
   {
     id: 'marathon-connected',
@@ -131,7 +131,7 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     category: 'apps',
     why: "An upgrade during a deployment can break the migration of Marathon's state (MARATHON-8712).",
     source: 'https://github.com/mesosphere/marathon/blob/master/changelog.md',
-    gate: () => ({ ask: 'no-deployments' }),
+    gate: () => ({ type: 'no-deployments' }),
   }),
   {
     id: 'one-version',

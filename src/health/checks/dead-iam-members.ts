@@ -23,16 +23,17 @@ export const withDeadIamMembers = (copiesCheck: HealthCheck): HealthCheck => ({
     )
     const dead = members.filter(member => member.state === 'dead' || failsDcosCheck(member))
     if (dead.length === 0) return finding
-    const saw = [finding.saw, ...dead.map(describeDeadMember)].join('; ')
-    if (!finding.well) return { ...finding, saw }
-    const named = { well: false, saw, wanted: 'no dead member' }
+    const observed = [finding.observed, ...dead.map(describeDeadMember)].join('; ')
+    if (!finding.passed) return { ...finding, observed }
+    const named = { passed: false, observed, expected: 'no dead member' }
     const ids = dead.flatMap(({ id, state }) => (state === 'dead' ? [id] : []))
-    if (ids.length === 0) return { ...named, severity: 'note', remedy: 'nothing clears the report of a dead member' }
+    if (ids.length === 0)
+      return { ...named, severity: 'note', suggestion: 'nothing clears the report of a dead member' }
     const master = ctx.file.masters.find(({ name }) => name === serving[0]?.node)
     const via = isWhole && master && findLivingMember(members, master.address)
-    const remedy = via
+    const suggestion = via
       ? suggest`retire it:  ${buildSudoExecCommand([master.name], buildRetireCommand(ids, via))}`
       : suggest`bring every master back first:  dcosctl status`
-    return { ...named, severity: 'warning', remedy }
+    return { ...named, severity: 'warning', suggestion }
   },
 })

@@ -19,13 +19,17 @@ const clientCanReadHealthCheck: HealthCheck = {
   why: 'Servers that say they are healthy may still refuse the login, or have lost the chroot of the connection string.',
   async ask({ ctx, fetchSrvr }) {
     const root = formatChroot(getChroot(ctx.file))
-    const wanted = `a session that can read ${root}`
+    const expected = `a session that can read ${root}`
     if (!(await fetchSrvr()).some(serverAnswer => 'value' in serverAnswer))
-      return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }
+      return { passed: false, unknown: true, observed: "can't tell: no server serves", expected }
     const topZnodes = await listTopLevelZnodes(ctx)
     return topZnodes
-      ? { well: true, saw: `${formatCount(topZnodes.length, 'znode')} of applications directly below ${root}`, wanted }
-      : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootSuggestion }
+      ? {
+          passed: true,
+          observed: `${formatCount(topZnodes.length, 'znode')} of applications directly below ${root}`,
+          expected,
+        }
+      : { passed: false, observed: `${root} does not exist`, expected, suggestion: missingChrootSuggestion }
   },
 }
 

@@ -31,10 +31,16 @@ const mastersCanLeadHealthCheck: HealthCheck = {
     })
     const { warning, ...electionVerdict } = verdict
     if (warning)
-      return { ...electionVerdict, well: false, severity: 'warning', saw: warning, remedy: renewCertificates }
+      return {
+        ...electionVerdict,
+        passed: false,
+        severity: 'warning',
+        observed: warning,
+        suggestion: renewCertificates,
+      }
     const silentAgents = survey.agents.filter(agent => survey.errors.has(agent))
     const finding = withAgentGaps({ ...electionVerdict, ...(next && { next }) }, { silentAgents }, 'error')
-    return finding.well && isPartial ? { ...finding, well: false, unknown: true, severity: 'note' } : finding
+    return finding.passed && isPartial ? { ...finding, passed: false, unknown: true, severity: 'note' } : finding
   },
 }
 
@@ -78,9 +84,9 @@ const etcdRunsHealthCheck: HealthCheck = {
     const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(report => isUnitWanted(report, dcosUnits.etcd))
     const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findFailingEtcd(value) ? [node] : []))
     const wording = {
-      saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
-      wanted: 'running on every master',
-      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...etcdFailingNodes)} --since 5m`,
+      observed: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
+      expected: 'running on every master',
+      suggestion: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...etcdFailingNodes)} --since 5m`,
     }
     return evaluateRespondingNodes(masterAnswers, wording, runLoginCheckSuggestion, findFailingEtcd)
   },
@@ -96,9 +102,9 @@ const servicesRunHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/overview/architecture/components/',
   async ask({ masters, getElection }) {
     const wording = {
-      saw: 'none has crashed or stopped',
-      wanted: 'running on every master',
-      remedy: suggest`see why:  dcosctl status`,
+      observed: 'none has crashed or stopped',
+      expected: 'running on every master',
+      suggestion: suggest`see why:  dcosctl status`,
     }
     const masterAnswers = listMasterReports(masters, await getElection())
     return evaluateRespondingNodes(masterAnswers, wording, runLoginCheckSuggestion, report =>

@@ -33,28 +33,36 @@ const checkDefaults = { category: 'zookeeper', severity: 'warning', isBasic: tru
 interface PerMemberCheck<T>
   extends Pick<HealthCheck, 'id' | 'title' | 'why'>,
     Partial<Pick<HealthCheck, 'limit' | 'severity' | 'source'>> {
-  readonly wanted: string
-  readonly remedy: Suggestion
+  readonly expected: string
+  readonly suggestion: Suggestion
   /** For an ensemble with containers. */
   readonly containerRemedy?: Suggestion
   /** Takes the place of both, if the facts call for it. */
   findRemedy?(allMemberFacts: readonly T[]): Suggestion | undefined
   /** Returns the text to report if no member has a problem. */
-  saw(allMemberFacts: readonly T[]): string
+  observed(allMemberFacts: readonly T[]): string
   findProblem(memberFacts: T, checkThreshold: number, allMemberFacts: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
   <T>(fetchMemberAnswers: (dataSource: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
-  ({ saw, wanted, findProblem, containerRemedy, findRemedy, ...checkFields }: PerMemberCheck<T>): HealthCheck => ({
+  ({
+    observed,
+    expected,
+    findProblem,
+    containerRemedy,
+    findRemedy,
+    ...checkFields
+  }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
     ...checkFields,
     async ask(dataSource, checkThreshold) {
       const memberAnswers = await fetchMemberAnswers(dataSource)
       const allMemberFacts = getSuccessfulAnswerValues(memberAnswers)
-      const remedy =
-        findRemedy?.(allMemberFacts) ?? ((hasContainers(dataSource.ctx.file) && containerRemedy) || checkFields.remedy)
-      const wording = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy }
+      const suggestion =
+        findRemedy?.(allMemberFacts) ??
+        ((hasContainers(dataSource.ctx.file) && containerRemedy) || checkFields.suggestion)
+      const wording = { observed: allMemberFacts.length > 0 ? observed(allMemberFacts) : '', expected, suggestion }
       return evaluateRespondingNodes(memberAnswers, wording, suggest`see why:  dcosctl check`, memberFacts =>
         findProblem(memberFacts, checkThreshold, allMemberFacts),
       )
@@ -100,9 +108,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     async ask({ inspectMembers, fetchSrvr, masters: memberNames }) {
       const messageIfHealthy = `${memberNames.length} of ${memberNames.length} are as in the cluster file`
       const wording = {
-        saw: messageIfHealthy,
-        wanted: 'a login on every member, with sudo or as the user of the server',
-        remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
+        observed: messageIfHealthy,
+        expected: 'a login on every member, with sudo or as the user of the server',
+        suggestion: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
       const [hosts, servers] = await Promise.all([inspectMembers(), fetchSrvr()])
       const serves = (node: string) => servers.some(answer => answer.node === node && 'value' in answer)
@@ -110,13 +118,13 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const isLost = (host: MemberHostFacts): boolean =>
         isContainerLost(host.member, host) || (host.isContainerGone === true && serves(host.member.name))
       const lost = getSuccessfulAnswerValues(hosts).find(isLost)?.member
-      const remedy = lost
+      const suggestion = lost
         ? prefixSuggestion(
             `${createContainerSuggestion}; or, if it has another name now, `,
             suggestRenewingMembers(lost),
           )
-        : wording.remedy
-      return combineNodeAnswers(hosts, { ...wording, remedy }, host => {
+        : wording.suggestion
+      return combineNodeAnswers(hosts, { ...wording, suggestion }, host => {
         if (isLost(host)) return host.whySettingsAreUnknown
         const isRuntimeSilent = host.isContainerGone === false
         return isRuntimeSilent ? notMeasuredWarning(`how its container is: ${host.whySettingsAreUnknown}`) : undefined
@@ -133,16 +141,16 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     async ask({ ctx, inspectMembers }) {
       await inspectMembers()
       const zooCfgDrift = findChangedSettings(ctx)
-      const wanted = 'the members, folders and port of the cluster file'
+      const expected = 'the members, folders and port of the cluster file'
       return zooCfgDrift
         ? {
-            well: false,
+            passed: false,
             ...(zooCfgDrift.isFault && { severity: 'error' }),
-            saw: zooCfgDrift.summary,
-            wanted,
+            observed: zooCfgDrift.summary,
+            expected,
             next: zooCfgDrift.suggestions,
           }
-        : { well: true, saw: 'no difference', wanted }
+        : { passed: true, observed: 'no difference', expected }
     },
   },
   {
@@ -151,7 +159,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: one leader, all others follow',
     severity: 'error',
     why: 'Without a majority of its voters, ZooKeeper answers no client. While one is out, the next failure may be too much.',
-    ask: ({ runGate, masters }) => runGate({ ask: 'zookeeper-quorum', masters }),
+    ask: ({ runGate, masters }) => runGate({ type: 'zookeeper-quorum', masters }),
   },
   {
     ...checkDefaults,
@@ -166,22 +174,26 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         polledMemberStates => polledMemberStates.every(({ state }) => state !== 'behind'),
       )
       const quorumProblem = findQuorumProblem(memberStates)
-      const wanted = 'every member at the zxid of the leader'
+      const expected = 'every member at the zxid of the leader'
       if (quorumProblem === undefined)
-        return { well: true, saw: `${serving.length} of ${members.length} serve, and none of them lags behind`, wanted }
+        return {
+          passed: true,
+          observed: `${serving.length} of ${members.length} serve, and none of them lags behind`,
+          expected,
+        }
       const { lagSuggestion, knowsAllServers } = getClusterKindAdapter(ctx)
       if (memberStates.some(({ state }) => state === 'leads'))
-        return { well: false, saw: quorumProblem, wanted, remedy: lagSuggestion }
+        return { passed: false, observed: quorumProblem, expected, suggestion: lagSuggestion }
       return serving.length === members.length && !knowsAllServers(ctx)
         ? {
-            well: false,
+            passed: false,
             unknown: true,
             severity: 'note',
-            saw: "can't tell without the leader",
-            wanted,
-            remedy: 'name every server in the cluster file',
+            observed: "can't tell without the leader",
+            expected,
+            suggestion: 'name every server in the cluster file',
           }
-        : { well: false, unknown: true, saw: "can't tell: no leader answers", wanted }
+        : { passed: false, unknown: true, observed: "can't tell: no leader answers", expected }
     },
   },
   {
@@ -196,21 +208,21 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const criticalVoters = voters.map(({ name }) => name).filter(voterName => !hasQuorumWithout(voters, voterName))
       const voterCountText = formatCount(voters.length, 'voter')
       const wording = {
-        saw: `${voterCountText}, ${countTolerableFailures(voters) || 'none'} may fail`,
-        wanted: '3, 5 or 7 voters',
+        observed: `${voterCountText}, ${countTolerableFailures(voters) || 'none'} may fail`,
+        expected: '3, 5 or 7 voters',
       }
       if (voters.length === 1)
-        return { ...wording, well: false, severity: 'note', remedy: suggestAdding(ctx, 'add two members', 2) }
+        return { ...wording, passed: false, severity: 'note', suggestion: suggestAdding(ctx, 'add two members', 2) }
       if (isPlainMajority(voters))
         return voters.length % 2 === 1
-          ? { ...wording, well: true }
-          : { ...wording, well: false, remedy: suggestAdding(ctx, 'make one an observer, or add a member', 1) }
-      if (criticalVoters.length === 0) return { ...wording, well: true }
+          ? { ...wording, passed: true }
+          : { ...wording, passed: false, suggestion: suggestAdding(ctx, 'make one an observer, or add a member', 1) }
+      if (criticalVoters.length === 0) return { ...wording, passed: true }
       return {
-        well: false,
-        saw: `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
-        wanted: 'a quorum without any one member',
-        remedy: 'change the lines group.N and weight.N in zoo.cfg',
+        passed: false,
+        observed: `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
+        expected: 'a quorum without any one member',
+        suggestion: 'change the lines group.N and weight.N in zoo.cfg',
       }
     },
   },
@@ -220,10 +232,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "A server stops when it can't write its log, and may not start again. This is an error below half of the limit, or without room for two snapshots and two logs, else a warning.",
     limit: { usual: 20, unit: '% free' },
-    saw: allHostFacts =>
+    observed: allHostFacts =>
       `at least ${formatBytes(1024 * Math.min(...allHostFacts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
-    wanted: 'more room for snapshots and logs',
-    remedy: suggest`see what fills them, such as .dcosctl-restore-* in the data folders:  dcosctl disk`,
+    expected: 'more room for snapshots and logs',
+    suggestion: suggest`see what fills them, such as .dcosctl-restore-* in the data folders:  dcosctl disk`,
     findRemedy: allHostFacts =>
       allHostFacts.some(({ snapshotCount }) => snapshotCount > manySnapshots)
         ? suggest`delete old snapshots and logs; it shows first what it would delete:  dcosctl disk --prune`
@@ -246,9 +258,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'data-not-in-tmp',
     title: 'Members: the data is not in /tmp',
     why: "The samples of ZooKeeper and Kafka, and Debian 12's package, keep it there. A reboot or a cleaning job deletes it.",
-    saw: allHostFacts => `in ${[...new Set(allHostFacts.map(({ dataDir }) => dataDir))].join(', ')}`,
-    wanted: 'folders that survive a reboot',
-    remedy: suggestMovingData,
+    observed: allHostFacts => `in ${[...new Set(allHostFacts.map(({ dataDir }) => dataDir))].join(', ')}`,
+    expected: 'folders that survive a reboot',
+    suggestion: suggestMovingData,
     containerRemedy:
       'one member at a time: stop it, move the folder, mount it from there, and correct dataDir and dataLogDir in the cluster file',
     findProblem: ({ dataDir, dataLogDir }) => [dataDir, dataLogDir].find(isTemporaryFolder),
@@ -258,12 +270,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'Members: the data would outlive its container',
     severity: 'error',
     why: 'Data on no volume is gone when the container is recreated, as for each upgrade. An anonymous volume is a warning: the next container may get an empty one. So are other volumes than the cluster file has.',
-    saw: allHostFacts =>
+    observed: allHostFacts =>
       allHostFacts.some(({ member }) => member.container)
         ? 'on named volumes or bind mounts'
         : 'no member is in a container',
-    wanted: 'named volumes or bind mounts',
-    remedy: 'restore the data if it is missing, and correct dataDir and dataLogDir in the cluster file',
+    expected: 'named volumes or bind mounts',
+    suggestion: 'restore the data if it is missing, and correct dataDir and dataLogDir in the cluster file',
     findRemedy: allHostFacts => allHostFacts.flatMap(facts => suggestMovingToBindMounts(facts.member, facts) ?? [])[0],
     findProblem(setup) {
       if (setup.whySettingsAreUnknown) return notMeasuredWarning('its volumes without a container')
@@ -277,9 +289,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'zookeeper-purging',
     title: 'ZooKeeper: old snapshots and logs are deleted',
     why: 'By default ZooKeeper deletes nothing, until the disk is full.',
-    saw: () => 'on every member',
-    wanted: 'autopurge, or zkCleanup.sh in cron',
-    remedy: suggest`turn it on:  dcosctl node configure --members --set autopurge.purgeInterval=1 --reason '…'`,
+    observed: () => 'on every member',
+    expected: 'autopurge, or zkCleanup.sh in cron',
+    suggestion: suggest`turn it on:  dcosctl node configure --members --set autopurge.purgeInterval=1 --reason '…'`,
     containerRemedy:
       "set autopurge.purgeInterval=1 in the zoo.cfg that you mount, or by your image's variable for it, and recreate the containers",
     findProblem: ({ settings: zooCfg, isPurgedByCron, snapshotCount, whySettingsAreUnknown }) =>
@@ -294,9 +306,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'Members: their clocks agree',
     why: "Znodes get their times from the leader's clock. After an election, TTL znodes and `restore --at TIME` go by another one.",
     limit: { usual: 1000, unit: 'ms' },
-    saw: () => 'none is ahead of the others',
-    wanted: 'clocks that NTP keeps in sync',
-    remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
+    observed: () => 'none is ahead of the others',
+    expected: 'clocks that NTP keeps in sync',
+    suggestion: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
     findProblem({ clockSkewMs: skewRangeMs }, maxSkewMs, allHostFacts) {
       const clockAheadMs = skewRangeMs.min - Math.min(...allHostFacts.map(hostFacts => hostFacts.clockSkewMs.max))
       if (Number.isNaN(clockAheadMs)) return notMeasuredWarning('what time it is')
@@ -307,9 +319,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'zookeeper-unit',
     title: 'Members: a restore can stop and start ZooKeeper',
     why: "A server that somebody started by hand can't be stopped through its unit.",
-    saw: allHostFacts => [...new Set(allHostFacts.map(({ member }) => getServerManager(member).label))].join(', '),
-    wanted: 'servers that run as the cluster file says',
-    remedy: 'start it through a systemd unit, and name that in the cluster file',
+    observed: allHostFacts => [...new Set(allHostFacts.map(({ member }) => getServerManager(member).label))].join(', '),
+    expected: 'servers that run as the cluster file says',
+    suggestion: 'start it through a systemd unit, and name that in the cluster file',
     containerRemedy: 'change the container, or the `unit` of its member in the cluster file',
     findProblem: ({ member: memberConfig, stopObstacle, otherUser, whySettingsAreUnknown }) =>
       stopObstacle ??
@@ -320,9 +332,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     id: 'data-folders',
     title: 'Members: a restore can replace the data',
     why: 'A restore renames version-2 within its folder. As root, dcosctl writes below no folder that others can write to; that can stop backups too.',
-    saw: () => 'a restore can replace them',
-    wanted: 'folders in which a restore can work',
-    remedy: 'change the folders before you need a restore',
+    observed: () => 'a restore can replace them',
+    expected: 'folders in which a restore can work',
+    suggestion: 'change the folders before you need a restore',
     findProblem({ badFolder: folderProblem, privatePath, isContainerGone }) {
       if (isContainerGone && folderProblem) return notMeasuredWarning('its folders without a container')
       return privatePath === undefined ? folderProblem : describePrivatePath(privatePath)
@@ -333,9 +345,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: there are not too many znodes',
     why: 'All znodes are held in memory, and written into every snapshot.',
     limit: { usual: 1_000_000, unit: 'znodes' },
-    saw: allServerStats => `${Math.max(...allServerStats.map(({ znodes = 0 }) => znodes))} znodes`,
-    wanted: 'fewer znodes',
-    remedy: findLargeZnodesSuggestion,
+    observed: allServerStats => `${Math.max(...allServerStats.map(({ znodes = 0 }) => znodes))} znodes`,
+    expected: 'fewer znodes',
+    suggestion: findLargeZnodesSuggestion,
     findProblem({ znodes }, maxZnodes) {
       if (znodes === undefined) return notMeasuredWarning('how many there are')
       return znodes > maxZnodes ? `${znodes} znodes` : undefined
@@ -346,12 +358,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its snapshots are not too large',
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
-    saw: allHostFacts =>
+    observed: allHostFacts =>
       allHostFacts.some(({ snapshotCount }) => snapshotCount > 0)
         ? `snapshots of ${formatBytes(Math.max(...allHostFacts.map(memberFacts => memberFacts.snapshotBytes)))}`
         : 'no snapshot yet',
-    wanted: 'less data',
-    remedy: findLargeZnodesSuggestion,
+    expected: 'less data',
+    suggestion: findLargeZnodesSuggestion,
     findProblem: ({ snapshotBytes }, maxSnapshotMb) =>
       snapshotBytes > maxSnapshotMb * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
   }),
@@ -360,9 +372,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its release is not known to lose data',
     why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added. A release that is newer than dcosctl's list is a note.",
     source: 'https://zookeeper.apache.org/releases.html',
-    saw: allServerStats => [...new Set(allServerStats.map(({ version }) => version))].join(', '),
-    wanted: 'a release that is known, and has the fix',
-    remedy: 'take a backup, then upgrade one member at a time, the leader last',
+    observed: allServerStats => [...new Set(allServerStats.map(({ version }) => version))].join(', '),
+    expected: 'a release that is known, and has the fix',
+    suggestion: 'take a backup, then upgrade one member at a time, the leader last',
     findRemedy(allServerStats) {
       const versions = allServerStats.flatMap(({ version }) => version ?? [])
       if (versions.some(describeKnownDataLossBug) || !versions.some(isNewerThanReleaseList)) return undefined
@@ -380,9 +392,9 @@ const { isBasic: _, ...oneRelease } = perMemberCheck(({ findMixedReleases }) => 
   id: 'one-release',
   title: 'ZooKeeper: one release is on its class path',
   why: 'An archive that is unpacked over an installation leaves the old jars. Their names then decide which release runs, also after you go back.',
-  saw: () => 'on every member that runs',
-  wanted: 'the jars of one release',
-  remedy: removeOtherReleaseAdvice,
+  observed: () => 'on every member that runs',
+  expected: 'the jars of one release',
+  suggestion: removeOtherReleaseAdvice,
   findProblem: mixedReleasesText => mixedReleasesText,
 })
 export const oneReleaseHealthCheck: HealthCheck = oneRelease

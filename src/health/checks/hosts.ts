@@ -41,8 +41,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: "Certificates, logins and the IAM database depend on the time. CockroachDB stops when the masters' clocks drift apart. DC/OS' own check, if the cluster has it, also fails at more than 100 ms. With `check_time: false` in config.yaml, this is only a warning.",
     source: 'https://github.com/dcos/node-checks',
     okText: 'in sync on every node',
-    wanted: 'a clock that NTP keeps in sync',
-    remedy: suggest`see why on that node:  timedatectl`,
+    expected: 'a clock that NTP keeps in sync',
+    suggestion: suggest`see why on that node:  timedatectl`,
     findProblem: findClockSyncProblem,
   }),
   defineMasterHostCheck({
@@ -53,8 +53,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'A server that is swapped out answers so slowly that its clients lose their sessions.',
     source: `${zookeeperAdminUrl}#sc_commonProblems`,
     okText: 'neither is swapped out',
-    wanted: 'neither of them in swap space',
-    remedy: suggest`free memory on that master, then switch swap off:  sudo swapoff -a`,
+    expected: 'neither of them in swap space',
+    suggestion: suggest`free memory on that master, then switch swap off:  sudo swapoff -a`,
     findProblem({ swappedKib: serversSwappedKib }) {
       if (serversSwappedKib === undefined) return notMeasuredWarning('what is swapped out')
       return serversSwappedKib > 0 ? `${Math.ceil(serversSwappedKib / 1024)} MB swapped out` : undefined
@@ -69,8 +69,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: `${requirementsUrl} (our own limit)`,
     limit: { usual: freeDiskSpaceLimit.usual, unit: '% free' },
     okText: 'enough on every file system',
-    wanted: 'more free space for DC/OS, its packages, logs and containers',
-    remedy: suggest`see what fills it:  dcosctl disk`,
+    expected: 'more free space for DC/OS, its packages, logs and containers',
+    suggestion: suggest`see what fills it:  dcosctl disk`,
     findProblem: findLowDiskSpaceProblem,
   }),
   defineMasterHostCheck({
@@ -81,8 +81,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper waits for the disk at every change. If logs and packages are on the same disk, it also waits for them.',
     source: requirementsUrl,
     okText: 'on a separate disk on every master',
-    wanted: `${dcosDataDir} on a file system of its own`,
-    remedy: `mount a fast disk at ${dcosDataDir}, one master at a time`,
+    expected: `${dcosDataDir} on a file system of its own`,
+    suggestion: `mount a fast disk at ${dcosDataDir}, one master at a time`,
     findProblem({ disks }) {
       const zookeeperMount = disks.find(({ folder }) => folder === zookeeperTransactionsDir)?.mount
       if (zookeeperMount === undefined) return "can't tell where its data is"
@@ -98,8 +98,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     source: bunChecksUrl,
     limit: { usual: 1, unit: 'slow writes in 24 hours' },
     okText: 'no master had more than the limit',
-    wanted: 'a disk that keeps up',
-    remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
+    expected: 'a disk that keeps up',
+    suggestion: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
     findProblem: ({ slowFsyncs }, maxCount) => checkJournalCount(slowFsyncs, maxCount, count => `${count} slow writes`),
   }),
   defineMasterHostCheck({
@@ -110,8 +110,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper disconnects clients that send or request more than 1 MB at once. If that is Marathon, it keeps losing its leadership.',
     source: bunChecksUrl,
     okText: 'none refused in the last 24 hours',
-    wanted: 'no request above jute.maxbuffer (1 MB)',
-    remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
+    expected: 'no request above jute.maxbuffer (1 MB)',
+    suggestion: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
     findProblem: ({ lenErrorCount }) => checkJournalCount(lenErrorCount, 0, requestCount => `${requestCount} refused`),
   }),
   defineMasterAndAgentHostCheck({
@@ -122,8 +122,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'When memory runs out, the kernel kills the process that uses most of it. On a master that is ZooKeeper, Mesos or Marathon. On an agent it is a task, often one whose own limit is too low.',
     source: bunChecksUrl,
     okText: 'none in the last 24 hours',
-    wanted: 'enough memory for all',
-    remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
+    expected: 'enough memory for all',
+    suggestion: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
     findProblem: ({ oomKillCount }) => checkJournalCount(oomKillCount, 0, killedCount => `${killedCount} killed`),
   }),
   defineMasterAndAgentHostCheck({
@@ -134,8 +134,8 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     why: 'A process that is blocked for minutes waits for a disk or network file system that does not answer. On old EL7 kernels, Docker uses up kernel memory until no container can start.',
     source: bunChecksUrl,
     okText: 'nothing in the last 24 hours',
-    wanted: 'no blocked processes, and enough kernel memory',
-    remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
+    expected: 'no blocked processes, and enough kernel memory',
+    suggestion: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
     findProblem({ hungTasks: hungCount, kernelAllocFailures }) {
       const memoryProblem = checkJournalCount(kernelAllocFailures, 0, () => 'out of kernel memory')
       return checkJournalCount(hungCount, 0, count => `processes blocked for minutes, ${count} times`) ?? memoryProblem
@@ -167,9 +167,9 @@ export const masterLatencyHealthCheck: HealthCheck = {
         : undefined
     }
     const wording = {
-      saw: 'all answer each other in time',
-      wanted: `at most ${maxRoundTripMs} ms between any two masters`,
-      remedy: 'look for a slow connection, a firewall or an overloaded host between them',
+      observed: 'all answer each other in time',
+      expected: `at most ${maxRoundTripMs} ms between any two masters`,
+      suggestion: 'look for a slow connection, a firewall or an overloaded host between them',
     }
     return evaluateRespondingNodes(masterHostAnswers, wording, runLoginCheckSuggestion, findLatencyProblem)
   },

@@ -15,7 +15,7 @@ import type { CauseFoundByRule } from '../causes/cause.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
 
-const wanted = 'no sharp loss since the last backup that is not suspect'
+const expected = 'no sharp loss since the last backup that is not suspect'
 
 const common = {
   severity: 'error',
@@ -23,19 +23,19 @@ const common = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our own limit)',
 } as const
 
-const toFailure = ({ says, next }: CauseFoundByRule): HealthFinding => ({
-  well: false,
-  saw: says,
-  wanted,
+const toFailure = ({ message, next }: CauseFoundByRule): HealthFinding => ({
+  passed: false,
+  observed: message,
+  expected,
   next,
 })
 
 const cannotTell = (reason: string, severity: 'note' | 'warning'): HealthFinding => ({
-  well: false,
+  passed: false,
   unknown: true,
   severity,
-  saw: `can't tell: ${reason}`,
-  wanted,
+  observed: `can't tell: ${reason}`,
+  expected,
 })
 
 /** Without a backup there is only a note, because `backup-fresh` warns. Other checks fail for what does not answer. */
@@ -45,10 +45,10 @@ const withNormalSizes =
     try {
       const normal = source.ctx.file.store && (await source.getNormalSizes())
       if (normal?.newest !== undefined) return await ask(normal, source)
-      return { well: false, severity: 'note', saw: 'there is no backup', wanted }
+      return { passed: false, severity: 'note', observed: 'there is no backup', expected }
     } catch (error) {
-      const remedy = findErrorSuggestion(error)
-      return { ...cannotTell(errorMessage(error), 'warning'), ...(remedy && { remedy }) }
+      const suggestion = findErrorSuggestion(error)
+      return { ...cannotTell(errorMessage(error), 'warning'), ...(suggestion && { suggestion }) }
     }
   }
 
@@ -57,16 +57,16 @@ const askAbout = (part: CountedPart): HealthCheck['ask'] =>
     const [compared, before] = [await compareWithNormal(ctx, part, normal), normal.sizes[part]]
     if (!compared || !before)
       return part === 'jobs'
-        ? { well: true, saw: `${normal.newest} has no jobs`, wanted }
+        ? { passed: true, observed: `${normal.newest} has no jobs`, expected }
         : cannotTell(`${normal.newest} has not counted its ${part}`, 'note')
     const { size, cause } = compared
     if (cause) return toFailure(cause)
     if (size.isInDoubt) return cannotTell('the server does not count the lasting znodes; the next backup does', 'note')
     const count = `${size.atLeast < size.atMost ? 'up to ' : ''}${formatCount(size.atMost, part.slice(0, -1))}`
     return {
-      well: true,
-      saw: `${count}, ${before.atMost} ${before.isAfterRestore ? 'after the last restore' : `in ${before.backup}`}`,
-      wanted,
+      passed: true,
+      observed: `${count}, ${before.atMost} ${before.isAfterRestore ? 'after the last restore' : `in ${before.backup}`}`,
+      expected,
     }
   })
 
@@ -86,7 +86,7 @@ export const lossHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[
 
       const doubt = describeDoubtfulBackup(ctx.file, normal)
       if (doubt) return { ...toFailure(doubt), severity: 'warning' }
-      return { well: true, saw: `no loss is open in ${normal.newest}`, wanted }
+      return { passed: true, observed: `no loss is open in ${normal.newest}`, expected }
     }),
   },
   {

@@ -37,8 +37,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'If an upgrade was interrupted while it replaced packages, the services of that node stay stopped, also after a reboot.',
     source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
     okText: 'every node has all its packages',
-    wanted: 'no interrupted installation',
-    remedy: interruptedInstallSuggestion,
+    expected: 'no interrupted installation',
+    suggestion: interruptedInstallSuggestion,
     findProblem: findInterruptedPackageSwap,
   }),
   defineMasterAndAgentHostCheck({
@@ -49,8 +49,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${minSystemdVersion} or newer. If one of these is missing, an upgrade fails half way.`,
     source: requirementsUrl,
     okText: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
-    wanted: 'all of these',
-    remedy: 'mount those folders without noexec, and install what is missing',
+    expected: 'all of these',
+    suggestion: 'mount those folders without noexec, and install what is missing',
     findProblem(hostFacts) {
       const missingRequirements = listMissingHostRequirements(hostFacts)
       if (missingRequirements.length > 0) return missingRequirements.join(', ')
@@ -65,8 +65,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'DC/OS uses IPv6 unless config.yaml has `enable_ipv6: false`. If IPv6 is off in the kernel of a node, the next upgrade of that node fails.',
     source: upgradeDocsUrl,
     okText: 'the kernels and config.yaml agree',
-    wanted: 'IPv6 on, or switched off in config.yaml too',
-    remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
+    expected: 'IPv6 on, or switched off in config.yaml too',
+    suggestion: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
     findProblem({ lacksNeededIpv6 }) {
       if (lacksNeededIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
       return lacksNeededIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
@@ -80,8 +80,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'On any other distribution, you are the first to try a new version.',
     source: `${requirementsUrl} (RHEL, CentOS, Oracle Linux, CoreOS, Flatcar)`,
     okText: 'supported on every node',
-    wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
-    remedy: 'try each upgrade on a test cluster with the same distribution first',
+    expected: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
+    suggestion: 'try each upgrade on a test cluster with the same distribution first',
     findProblem({ osReleaseId }) {
       if (osReleaseId === undefined) return "can't tell which distribution it runs"
       return supportedDistributions.includes(osReleaseId) ? undefined : osReleaseId
@@ -96,8 +96,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       why: 'If a master goes down while copies are missing, nobody can log in. A dead member that is not retired is a warning. A retired one is a note, if its last report fails the check of DC/OS.',
       source: upgradeDocsUrl,
       okText: 'no copies are missing',
-      wanted: 'no unavailable and no underreplicated ranges',
-      remedy: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
+      expected: 'no unavailable and no underreplicated ranges',
+      suggestion: suggest`wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
       findProblem: findIamReplicationProblem,
     }),
   ),
@@ -109,8 +109,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'An automatic update that restarts Docker or the host can take down several nodes at once.',
     source: requirementsUrl,
     okText: 'no automatic updates',
-    wanted: 'updates only when you install them',
-    remedy: 'switch them off on all nodes',
+    expected: 'updates only when you install them',
+    suggestion: 'switch them off on all nodes',
     findProblem: ({ autoUpdaters, systemd }) => {
       if (autoUpdaters.length > 0) return autoUpdaters.join(' and ')
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
@@ -124,8 +124,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: "They get in the way of DC/OS' own DNS and network.",
     source: requirementsUrl,
     okText: 'all are off',
-    wanted: 'none of them running',
-    remedy: suggest`switch it off on that node:  sudo systemctl disable --now SERVICE`,
+    expected: 'none of them running',
+    suggestion: suggest`switch it off on that node:  sudo systemctl disable --now SERVICE`,
     findProblem: ({ unwantedUnits, systemd }) => {
       if (unwantedUnits.length > 0) return `${unwantedUnits.join(' and ')} running`
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
@@ -139,8 +139,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     why: 'While Docker hangs, an agent looks healthy and accepts tasks, but none of them starts.',
     source: 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml',
     okText: 'it answers on every node',
-    wanted: 'an answer to docker info within 10 s',
-    remedy: suggest`see why on that node:  journalctl -u docker`,
+    expected: 'an answer to docker info within 10 s',
+    suggestion: suggest`see why on that node:  journalctl -u docker`,
     findProblem({ isDockerResponsive }) {
       if (isDockerResponsive === undefined) return 'Docker is not installed'
       return isDockerResponsive ? undefined : 'Docker does not answer'
@@ -155,17 +155,23 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     source: requirementsUrl,
     async ask({ inspectNodes }) {
       const { hosts, sampleNote, ...agentGaps } = await inspectNodes()
-      const wanted = 'the same version on all nodes, its package held'
+      const expected = 'the same version on all nodes, its package held'
       const byDocker = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const counts = byDocker.map(([version, hosts]) => `${version} on ${formatCount(hosts.length, 'node')}`).toSorted()
       const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const unpinnedDockerText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
-      const saw = [formatShortList(counts), unpinnedDockerText, sampleNote ?? []].flat().join('; ')
-      if (byDocker.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
+      const observed = [formatShortList(counts), unpinnedDockerText, sampleNote ?? []].flat().join('; ')
+      if (byDocker.length === 0)
+        return { passed: false, observed: 'no node answers', expected, suggestion: 'dcosctl check' }
       if (byDocker.length > 1)
-        return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }
-      if (unpinnedNodes.length === 0) return withAgentGaps({ well: true, saw, wanted }, agentGaps, 'note')
-      return { well: false, saw, wanted, remedy: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce' }
+        return { passed: false, observed, expected, suggestion: 'install one version everywhere, and hold its package' }
+      if (unpinnedNodes.length === 0) return withAgentGaps({ passed: true, observed, expected }, agentGaps, 'note')
+      return {
+        passed: false,
+        observed,
+        expected,
+        suggestion: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce',
+      }
     },
   },
 ]

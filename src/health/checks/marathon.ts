@@ -30,9 +30,15 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
         if (tasksRunning < instances) return [`${id} runs ${tasksRunning} of ${instances}`]
         return tasksUnhealthy > 0 ? [`${id} has ${tasksUnhealthy} unhealthy`] : []
       })
-      const wanted = 'all instances running, none unhealthy'
-      if (appProblems.length === 0) return { well: true, saw: `${allApps.length} apps and pods, all healthy`, wanted }
-      return { well: false, saw: formatShortList(appProblems), wanted, remedy: 'see why in the logs of its tasks' }
+      const expected = 'all instances running, none unhealthy'
+      if (appProblems.length === 0)
+        return { passed: true, observed: `${allApps.length} apps and pods, all healthy`, expected }
+      return {
+        passed: false,
+        observed: formatShortList(appProblems),
+        expected,
+        suggestion: 'see why in the logs of its tasks',
+      }
     },
   },
   {
@@ -43,19 +49,20 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'The app of a service such as Kafka stays healthy while pods are missing. A deployment of new settings may take the limit of deployments-end for each of its steps.',
     source: 'https://github.com/mesosphere/dcos-commons (HealthResource)',
     async ask({ fetchApps, fetchSdkServices }) {
-      const wanted = 'every pod ready, unless it is being deployed'
-      if (listSdkSchedulerIds(await fetchApps()).length === 0) return { well: true, saw: 'there is none', wanted }
+      const expected = 'every pod ready, unless it is being deployed'
+      if (listSdkSchedulerIds(await fetchApps()).length === 0)
+        return { passed: true, observed: 'there is none', expected }
       const services = await fetchSdkServices()
       const problems = services.filter(({ state }) => state === 'unhealthy' || state === 'unknown')
-      if (problems.length === 0) return { well: true, saw: formatSdkServices({ value: services }), wanted }
+      if (problems.length === 0) return { passed: true, observed: formatSdkServices({ value: services }), expected }
       return {
-        well: false,
+        passed: false,
         ...(problems.every(({ state }) => state === 'unknown') && { unknown: true }),
-        saw: formatShortList(
-          problems.map(({ name, says }) => `${name}: ${says}`),
+        observed: formatShortList(
+          problems.map(({ name, message }) => `${name}: ${message}`),
           '; ',
         ),
-        wanted,
+        expected,
         next: uniqueSuggestions(problems.flatMap(({ next }) => next)).slice(0, 3),
       }
     },
@@ -78,9 +85,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
           : []
       })
       const expectedText = `every deployment ends within ${maxDeployMinutes} min`
-      if (stuckDeploymentTexts.length === 0) return { well: true, saw: 'none is stuck', wanted: expectedText }
+      if (stuckDeploymentTexts.length === 0) return { passed: true, observed: 'none is stuck', expected: expectedText }
       const suggestion = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return { well: false, saw: formatShortList(stuckDeploymentTexts, '; '), wanted: expectedText, remedy: suggestion }
+      return {
+        passed: false,
+        observed: formatShortList(stuckDeploymentTexts, '; '),
+        expected: expectedText,
+        suggestion,
+      }
     },
   },
   {
@@ -96,9 +108,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       )
       const expectedText = 'no app runs beside its old version'
       const [firstUnfinishedAppId] = unfinishedAppIds
-      if (firstUnfinishedAppId === undefined) return { well: true, saw: 'none was', wanted: expectedText }
+      if (firstUnfinishedAppId === undefined) return { passed: true, observed: 'none was', expected: expectedText }
       const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstUnfinishedAppId.replace(/-next$/, '')}`
-      return { well: false, saw: `unfinished: ${formatShortList(unfinishedAppIds)}`, wanted: expectedText, remedy }
+      return {
+        passed: false,
+        observed: `unfinished: ${formatShortList(unfinishedAppIds)}`,
+        expected: expectedText,
+        suggestion: remedy,
+      }
     },
   },
   {
@@ -113,13 +130,13 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const waitingApps = (await fetchQueue()).filter(
         ({ waits, since }) => waits === 'for-offers' && since !== undefined && now - since.getTime() > minutes * 60_000,
       )
-      const wanted = `no app waits longer than ${minutes} min for an offer`
-      if (waitingApps.length === 0) return { well: true, saw: 'none waits for long', wanted }
+      const expected = `no app waits longer than ${minutes} min for an offer`
+      if (waitingApps.length === 0) return { passed: true, observed: 'none waits for long', expected }
       const waitingIds = waitingApps.map(({ appId }) => appId)
       const [withoutOffers] = await findAppsWithoutOffers(ctx, waitingIds)
-      const saw = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.why}` : ''}`
-      const remedy = withoutOffers?.remedy ?? suggest`see what no agent has:  dcosctl apps lint --live`
-      return { well: false, saw, wanted, remedy }
+      const observed = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.why}` : ''}`
+      const remedy = withoutOffers?.suggestion ?? suggest`see what no agent has:  dcosctl apps lint --live`
+      return { passed: false, observed, expected, suggestion: remedy }
     },
   },
   {
@@ -132,13 +149,13 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     async ask({ fetchQueue }) {
       const delayedFailingApps = (await fetchQueue()).filter(({ waits }) => waits === 'after-failures')
       const expectedText = 'no app that Marathon delays after failures'
-      if (delayedFailingApps.length === 0) return { well: true, saw: 'none is delayed', wanted: expectedText }
+      if (delayedFailingApps.length === 0) return { passed: true, observed: 'none is delayed', expected: expectedText }
       const suggestion = 'see why it ended, in the logs of its last task'
       return {
-        well: false,
-        saw: `delayed after failures: ${formatShortList(delayedFailingApps.map(({ appId }) => appId))}`,
-        wanted: expectedText,
-        remedy: suggestion,
+        passed: false,
+        observed: `delayed after failures: ${formatShortList(delayedFailingApps.map(({ appId }) => appId))}`,
+        expected: expectedText,
+        suggestion,
       }
     },
   },
@@ -152,9 +169,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     async ask({ fetchApps }) {
       const expected = 'no image without a tag, or tagged latest'
       const unpinnedIds = (await fetchApps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
-      if (unpinnedIds.length === 0) return { well: true, saw: 'every image has one', wanted: expected }
+      if (unpinnedIds.length === 0) return { passed: true, observed: 'every image has one', expected }
       const remedy = suggest`see what to change in them:  dcosctl apps lint --live`
-      return { well: false, saw: `can change at any time: ${formatShortList(unpinnedIds)}`, wanted: expected, remedy }
+      return {
+        passed: false,
+        observed: `can change at any time: ${formatShortList(unpinnedIds)}`,
+        expected,
+        suggestion: remedy,
+      }
     },
   },
 ]

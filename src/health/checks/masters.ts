@@ -19,13 +19,18 @@ export const masterCountHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   limit: { usual: 5, unit: 'masters' },
   async ask({ masters }, minMasterCount) {
-    const wanted = `an odd number of masters, at least ${minMasterCount}`
-    const saw = formatCount(masters.length, 'master')
+    const expected = `an odd number of masters, at least ${minMasterCount}`
+    const observed = formatCount(masters.length, 'master')
     if (masters.length % 2 === 0)
-      return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
-    if (masters.length >= minMasterCount) return { well: true, saw, wanted }
+      return {
+        passed: false,
+        observed,
+        expected,
+        suggestion: 'compare the masters in config.yaml and in the cluster file',
+      }
+    if (masters.length >= minMasterCount) return { passed: true, observed, expected }
     const suggestion = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
-    return { well: false, saw, wanted, remedy: suggestion, severity: 'warning' }
+    return { passed: false, observed, expected, suggestion, severity: 'warning' }
   },
 }
 
@@ -40,9 +45,14 @@ export const mesosQuorumHealthCheck: HealthCheck = {
     const expectedQuorum = getQuorumSize(masters.length)
     const actualQuorum = (await fetchFlags()).quorum
     const observed = `quorum ${actualQuorum ?? 'not set'}`
-    const wanted = `quorum ${expectedQuorum} of ${masters.length} masters`
-    if (Number(actualQuorum) === expectedQuorum) return { well: true, saw: observed, wanted }
-    return { well: false, saw: observed, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
+    const expected = `quorum ${expectedQuorum} of ${masters.length} masters`
+    if (Number(actualQuorum) === expectedQuorum) return { passed: true, observed, expected }
+    return {
+      passed: false,
+      observed,
+      expected,
+      suggestion: 'compare the masters in config.yaml and in the cluster file',
+    }
   },
 }
 
@@ -61,8 +71,12 @@ export const masterRestartsHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/',
   limit: { usual: 300, unit: 's' },
   async ask({ fetchMetrics, inspectMasters }, limit) {
-    const remedy = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
-    const wording = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
+    const suggestion = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
+    const wording = {
+      observed: `all run for more than ${limit} s`,
+      expected: `running for at least ${limit} s`,
+      suggestion,
+    }
     const [mesosMetricsAnswers, hostAnswers] = await Promise.all([fetchMetrics(), inspectMasters()])
     const startsOn = new Map(hostAnswers.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
     const findProblem = (masterMetrics: MesosMetrics, masterName: NodeName): NodeCheckProblem => {
@@ -87,12 +101,13 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
     const lostFrameworks = (await fetchSummary()).frameworks.flatMap(({ name, canLaunchTasks }) =>
       canLaunchTasks ? [] : [name],
     )
-    const wanted = 'no framework disconnected or inactive'
-    if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
-    const saw = `not connected: ${formatShortList(lostFrameworks)}`
-    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsSuggestion }
+    const expected = 'no framework disconnected or inactive'
+    if (lostFrameworks.length === 0) return { passed: true, observed: 'all are connected', expected }
+    const observed = `not connected: ${formatShortList(lostFrameworks)}`
+    if (lostFrameworks.includes('marathon'))
+      return { passed: false, observed, expected, suggestion: marathonLogsSuggestion }
     const suggestion = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
-    return { well: false, saw, wanted, remedy: suggestion, severity: 'warning' }
+    return { passed: false, observed, expected, suggestion, severity: 'warning' }
   },
 }
 
@@ -104,14 +119,18 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
   why: 'Without this log, new agents get no subnet of the overlay network, and their containers do not start.',
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ fetchMetrics }) {
-    const remedy = suggest`see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
+    const suggestion = suggest`see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
     const mesosMetricsAnswers = await fetchMetrics()
-    const wanted = 'recovered on every master'
+    const expected = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
     const hasOverlayModule = getSuccessfulAnswerValues(mesosMetricsAnswers).some(
       masterMetrics => getOverlayLogRecoveredMetric(masterMetrics) !== undefined,
     )
-    const wording = { saw: hasOverlayModule ? wanted : 'this cluster has no overlay network', wanted, remedy }
+    const wording = {
+      observed: hasOverlayModule ? expected : 'this cluster has no overlay network',
+      expected,
+      suggestion,
+    }
     return evaluateRespondingNodes(mesosMetricsAnswers, wording, 'dcosctl check one-mesos-leader', metrics => {
       if (!hasOverlayModule || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
       return getOverlayLogRecoveredMetric(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')

@@ -23,26 +23,38 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: '% of the agents' },
     async ask({ fetchMetrics, runGate, past: history }, limitPct) {
-      const wanted = 'no agent disconnected or unreachable'
+      const expected = 'no agent disconnected or unreachable'
       const leaderStats = findMesosLeaderMetrics(await fetchMetrics())
-      if (!leaderStats) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
+      if (!leaderStats)
+        return { passed: false, observed: 'no master leads', expected, suggestion: 'dcosctl check one-mesos-leader' }
       const [connectedCount, offlineCount, lost] = ['connected', 'disconnected', 'unreachable'].map(
         connectionState => leaderStats[`master/slaves_${connectionState}`],
       )
       if (connectedCount === undefined || offlineCount === undefined || lost === undefined)
-        return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
+        return {
+          passed: false,
+          observed: 'the leading master does not count them',
+          expected,
+          suggestion: 'dcosctl node list',
+        }
       const observed = `${connectedCount} connected, ${offlineCount} disconnected, ${lost} unreachable`
-      if (offlineCount + lost === 0) return { well: true, saw: observed, wanted }
+      if (offlineCount + lost === 0) return { passed: true, observed, expected }
       // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
       // on purpose.
-      const registrationVerdict = await runGate({ ask: 'agents-registered', wanted: 'all-known' })
-      if (registrationVerdict.well) return { well: true, saw: registrationVerdict.saw, wanted }
+      const registrationVerdict = await runGate({ type: 'agents-registered', expected: 'all-known' })
+      if (registrationVerdict.passed) return { passed: true, observed: registrationVerdict.observed, expected }
       const before = history.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? offlineCount + lost
       const isOnlyWarning =
         offlineCount + lost <= before && (offlineCount + lost) * 100 < (connectedCount + offlineCount + lost) * limitPct
       const remedy = suggest`see which:  dcosctl check agents-registered`
       const awaySuffix = offlineCount + lost > before ? `; at the last reading, ${before} were not connected` : ''
-      return { well: false, saw: observed + awaySuffix, wanted, remedy, ...(isOnlyWarning && { severity: 'warning' }) }
+      return {
+        passed: false,
+        observed: observed + awaySuffix,
+        expected,
+        suggestion: remedy,
+        ...(isOnlyWarning && { severity: 'warning' }),
+      }
     },
   },
   {
@@ -57,7 +69,13 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (conflictingAgent === undefined)
         return isComplete
           ? overlayVerdict
-          : { ...overlayVerdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
+          : {
+              ...overlayVerdict,
+              passed: false,
+              unknown: true,
+              severity: 'warning',
+              suggestion: runLoginCheckSuggestion,
+            }
       const overlaySuggestions = [
         suggest`move the tasks off each such agent:  dcosctl node drain ${conflictingAgent} --reason '…'`,
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${conflictingAgent} --sudo -- 'docker network rm dcos dcos6; reboot'`,
@@ -76,10 +94,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       'https://mesos.apache.org/documentation/latest/attributes-resources/ (what most agents have, all should have)',
     async ask({ fetchSummary }) {
       const { agents } = await fetchSummary()
-      const wanted = 'every agent has the attributes that most agents have'
+      const expected = 'every agent has the attributes that most agents have'
       if (agents.length > 0 && agents.every(({ attributeNames }) => attributeNames.length === 0)) {
         const suggestion = 'set racks or zones when you install agents: apps can then be spread over them'
-        return { well: false, saw: 'no agent has any', wanted, remedy: suggestion, severity: 'note' }
+        return { passed: false, observed: 'no agent has any', expected, suggestion, severity: 'note' }
       }
       const attributeProblems = [...countOccurrences(agents.flatMap(({ attributeNames }) => attributeNames))]
         .filter(([, agentsWithItCount]) => agentsWithItCount > agents.length / 2 && agentsWithItCount < agents.length)
@@ -87,12 +105,13 @@ export const agentHealthChecks: readonly HealthCheck[] = [
           const agentsWithoutAttribute = agents.filter(({ attributeNames }) => !attributeNames.includes(attributeName))
           return `${formatShortList(agentsWithoutAttribute.map(({ hostname }) => hostname))} without ${attributeName}`
         })
-      if (attributeProblems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
+      if (attributeProblems.length === 0)
+        return { passed: true, observed: 'no agent lacks one that most have', expected }
       return {
-        well: false,
-        saw: formatShortList(attributeProblems, '; '),
-        wanted,
-        remedy: 'set it when you reinstall that agent',
+        passed: false,
+        observed: formatShortList(attributeProblems, '; '),
+        expected,
+        suggestion: 'set it when you reinstall that agent',
       }
     },
   },
@@ -107,16 +126,20 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const [{ agents }, usedRoles] = await Promise.all([fetchSummary(), fetchRoles()])
       const countByRole = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
       const unusedRolesAndCounts = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
-      const wanted = 'a framework for each role that has reservations'
+      const expected = 'a framework for each role that has reservations'
       if (unusedRolesAndCounts.length === 0)
-        return { well: true, saw: `${formatCount(countByRole.size, 'role')} with reservations, all in use`, wanted }
+        return {
+          passed: true,
+          observed: `${formatCount(countByRole.size, 'role')} with reservations, all in use`,
+          expected,
+        }
       const unusedRoleTexts = unusedRolesAndCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
       const unusedRolesText = formatShortList(unusedRoleTexts, '; ')
       return {
-        well: false,
-        saw: unusedRolesText,
-        wanted,
-        remedy: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
+        passed: false,
+        observed: unusedRolesText,
+        expected,
+        suggestion: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
       }
     },
   },
@@ -142,9 +165,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const saw = reservedPercentages
         .map(({ resourceKind, percent }) => `${Math.round(percent)} % of the ${resourceLabels[resourceKind]}`)
         .join(', ')
-      const wanted = `at most ${maxReservedPercent} % reserved`
-      if (reservedPercentages.every(({ percent }) => percent <= maxReservedPercent)) return { well: true, saw, wanted }
-      return { well: false, saw, wanted, remedy: suggest`see for whom:  dcosctl frameworks list` }
+      const expected = `at most ${maxReservedPercent} % reserved`
+      if (reservedPercentages.every(({ percent }) => percent <= maxReservedPercent))
+        return { passed: true, observed: saw, expected }
+      return { passed: false, observed: saw, expected, suggestion: suggest`see for whom:  dcosctl frameworks list` }
     },
   },
   /**
@@ -167,10 +191,11 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         if (mem === undefined) return []
         return ['value' in answer ? { node: answer.node, value: { mem, kib: answer.value.memoryKib } } : answer]
       })
-      const wanted = `at least ${minSpareMb} MB that Mesos does not offer`
-      if (agentMemoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
+      const expected = `at least ${minSpareMb} MB that Mesos does not offer`
+      if (agentMemoryAnswers.length === 0)
+        return { passed: agents.length === 0, observed: 'no agent was checked', expected }
       const suggestion = 'offer less memory in MESOS_RESOURCES of that agent'
-      const wording = { saw: 'enough on all of them', wanted, remedy: suggestion }
+      const wording = { observed: 'enough on all of them', expected, suggestion }
       const finding = evaluateRespondingNodes(agentMemoryAnswers, wording, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const unofferedMemoryMb = Math.round(kib / 1024 - mem)
@@ -189,10 +214,16 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 90, unit: '% in use' },
     async ask({ fetchSummary }, maxUsedPercent) {
       const enabledAgents = (await fetchSummary()).agents.filter(({ isDeactivated }) => !isDeactivated)
-      const wanted = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
+      const expected = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
       const shortageTexts = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
-      if (shortageTexts.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
-      return { well: false, saw: shortageTexts.join('; '), wanted, remedy: 'add agents, or scale apps down' }
+      if (shortageTexts.length === 0)
+        return { passed: true, observed: 'enough free processors, memory and disk', expected }
+      return {
+        passed: false,
+        observed: shortageTexts.join('; '),
+        expected,
+        suggestion: 'add agents, or scale apps down',
+      }
     },
   },
 ]

@@ -25,10 +25,10 @@ export const nextReleaseHealthCheck: HealthCheck = {
   async ask({ findReleaseChanges }) {
     const answers = await findReleaseChanges()
     const changes = answers.flatMap(answer => ('value' in answer && answer.value) || [])
-    const remedy = changes.every(({ kind }) => kind === 'patch')
+    const suggestion = changes.every(({ kind }) => kind === 'patch')
       ? suggest`put it to use:  dcosctl node restart ${changes.map(({ node }) => node)} --reason '…'`
       : putReleaseBackAdvice
-    const wording = { saw: 'on every member that runs', wanted: 'the release that runs', remedy }
+    const wording = { observed: 'on every member that runs', expected: 'the release that runs', suggestion }
     return evaluateRespondingNodes(answers, wording, suggest`see why:  dcosctl check`, toProblem)
   },
 }

@@ -25,7 +25,7 @@ const checkDefaults = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html (digest.enabled)',
 } as const
 
-const wanted = 'the same data on all members'
+const expected = 'the same data on all members'
 
 export const membersHaveSameDataHealthCheck: HealthCheck = {
   ...checkDefaults,
@@ -44,15 +44,19 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
       return {
         ...finding,
         severity: 'note',
-        remedy: comparison.isWithoutShell
+        suggestion: comparison.isWithoutShell
           ? 'check again when there are fewer writes'
           : suggest`compare every znode:  dcosctl check ${treeComparisonCheckId}`,
       }
     // Only name the members that didn't answer; other checks report why.
     const noAnswerText = `no answer from ${formatFullList(silentNodes)}`
     return agreeingMemberNames.length > 1
-      ? { well: true, saw: `no difference between ${formatFullList(agreeingMemberNames)}; ${noAnswerText}`, wanted }
-      : { ...finding, severity: 'note', saw: `can't tell: ${noAnswerText}` }
+      ? {
+          passed: true,
+          observed: `no difference between ${formatFullList(agreeingMemberNames)}; ${noAnswerText}`,
+          expected,
+        }
+      : { ...finding, severity: 'note', observed: `can't tell: ${noAnswerText}` }
   },
 }
 
@@ -69,25 +73,25 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
 function toFinding(comparison: MemberComparisonResult, agreementPrefix: string): HealthFinding {
   if (hasDivergedMembers(comparison))
     return {
-      well: false,
-      saw: formatDisagreement(comparison),
-      wanted,
-      remedy: suggestDisagreementFix(comparison, comparison.leader),
+      passed: false,
+      observed: formatDisagreement(comparison),
+      expected,
+      suggestion: suggestDisagreementFix(comparison, comparison.leader),
     }
   const { incomplete = [], leader } = comparison
   if (incomplete.length > 0)
     return {
-      well: false,
-      saw: formatIncompleteFiles(incomplete),
-      wanted,
-      remedy: suggestRewritingFiles(incomplete, leader),
+      passed: false,
+      observed: formatIncompleteFiles(incomplete),
+      expected,
+      suggestion: suggestRewritingFiles(incomplete, leader),
     }
   if (comparison.notCompared.length > 0)
-    return { well: false, unknown: true, saw: formatUncomparedMembers(comparison), wanted }
+    return { passed: false, unknown: true, observed: formatUncomparedMembers(comparison), expected }
   const [agreeingNames = []] = comparison.groups
   return {
-    well: true,
-    saw: agreeingNames.length > 1 ? `${agreementPrefix} ${formatFullList(agreeingNames)}` : 'there is one server',
-    wanted,
+    passed: true,
+    observed: agreeingNames.length > 1 ? `${agreementPrefix} ${formatFullList(agreeingNames)}` : 'there is one server',
+    expected,
   }
 }

@@ -28,19 +28,19 @@ export const securityHealthChecks: readonly HealthCheck[] = [
       const expected = 'a login for port 5050, or a firewall in front of it'
       if (mesosMasterFlags.authenticate_http_readwrite === 'true') {
         const allowsAll = (mesosMasterFlags.authorizers ?? 'local') === 'local' && mesosMasterFlags.acls === undefined
-        if (!allowsAll) return { well: true, saw: 'only users with permission can stop frameworks', wanted: expected }
+        if (!allowsAll) return { passed: true, observed: 'only users with permission can stop frameworks', expected }
         const suggestion = 'restrict teardown_frameworks in the acls of Mesos'
-        return { well: false, saw: 'every user with a login can stop frameworks', wanted: expected, remedy: suggestion }
+        return { passed: false, observed: 'every user with a login can stop frameworks', expected, suggestion }
       }
       const mastersWithoutLogin = await findOpenMasters('mesos')
       if (mastersWithoutLogin.length === 0)
-        return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted: expected }
+        return { passed: true, observed: "Mesos needs no login, but this host can't reach port 5050", expected }
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
       return {
-        well: false,
-        saw: `port 5050 of ${mastersWithoutLogin.join(', ')} needs no login and is open to this host`,
-        wanted: expected,
-        remedy,
+        passed: false,
+        observed: `port 5050 of ${mastersWithoutLogin.join(', ')} needs no login and is open to this host`,
+        expected,
+        suggestion: remedy,
       }
     },
   },
@@ -52,11 +52,12 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'Unless you set exhibitor_admin_password, or install the files for TLS, Exhibitor has no login. Then anybody who can reach it can read and change all znodes, and restart ZooKeeper.',
     source: enterpriseDocsUrl,
     async ask({ findOpenMasters }) {
-      const wanted = 'a login for port 8181 of the masters, or a firewall in front of it'
+      const expected = 'a login for port 8181 of the masters, or a firewall in front of it'
       const openNodes = await findOpenMasters('exhibitor')
-      if (openNodes.length === 0) return { well: true, saw: 'this host gets no answer without SSH or a login', wanted }
+      if (openNodes.length === 0)
+        return { passed: true, observed: 'this host gets no answer without SSH or a login', expected }
       const suggestion = 'let only the nodes of the cluster reach port 8181 of the masters'
-      return { well: false, saw: `this host can reach it on ${openNodes.join(', ')}`, wanted, remedy: suggestion }
+      return { passed: false, observed: `this host can reach it on ${openNodes.join(', ')}`, expected, suggestion }
     },
   },
   defineMasterHostCheck({
@@ -67,8 +68,8 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'DC/OS Enterprise protects its secrets in ZooKeeper with a default password that everybody knows, unless you set your own in config.yaml.',
     source: enterpriseDocsUrl,
     okText: 'no master uses it',
-    wanted: 'your own zk_super_credentials in config.yaml',
-    remedy: "keep everybody but the nodes away from port 2181: the password can't be changed later",
+    expected: 'your own zk_super_credentials in config.yaml',
+    suggestion: "keep everybody but the nodes away from port 2181: the password can't be changed later",
     findProblem({ hasDefaultPassword }) {
       if (hasDefaultPassword === undefined) return notMeasuredWarning('while ZooKeeper does not run')
       return hasDefaultPassword ? 'super:secret' : undefined
@@ -82,8 +83,8 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'In permissive mode, services need no login of their own. Open DC/OS has no security modes. dcosctl does not support strict mode yet: you would have to back up and upgrade without it.',
     source: enterpriseDocsUrl,
     okText: 'no master runs in a weaker mode',
-    wanted: 'security: strict in config.yaml',
-    remedy:
+    expected: 'security: strict in config.yaml',
+    suggestion:
       'if you can do without dcosctl, which does not support strict mode yet, give each service an account, then make `security` in config.yaml one step stricter',
     findProblem: ({ mode }) => (mode === 'permissive' || mode === 'disabled' ? mode : undefined),
   }),
@@ -95,8 +96,8 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'Until DC/OS 1.12.3 every user of a master could read the files of ZooKeeper, with all secrets in them.',
     source: 'https://docs.d2iq.com/mesosphere/dcos/1.12/release-notes/1.12.3/',
     okText: 'only their owner can read them',
-    wanted: 'folders that only their owner can read',
-    remedy: suggest`on that master:  sudo chmod o-rwx FOLDER`,
+    expected: 'folders that only their owner can read',
+    suggestion: suggest`on that master:  sudo chmod o-rwx FOLDER`,
     findProblem: ({ readable }) => (readable.length > 0 ? `every user can read ${readable.join(' and ')}` : undefined),
   }),
   {
@@ -112,7 +113,11 @@ export const securityHealthChecks: readonly HealthCheck[] = [
       const remedy = certExpiryAnswers.some(answer => 'value' in answer && typeof answer.value === 'string')
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
-      const texts = { saw: `valid for more than ${minDays} days`, wanted: `valid for at least ${minDays} days`, remedy }
+      const texts = {
+        observed: `valid for more than ${minDays} days`,
+        expected: `valid for at least ${minDays} days`,
+        suggestion: remedy,
+      }
       return evaluateRespondingNodes(certExpiryAnswers, texts, runLoginCheckSuggestion, expiryOrProblem => {
         if (typeof expiryOrProblem === 'string') return expiryOrProblem
         return expiryOrProblem.getTime() - now < minDays * dayMs ? formatExpiry(expiryOrProblem, now) : undefined
@@ -128,8 +133,8 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 90, unit: 'days' },
     okText: 'none expires soon',
-    wanted: 'a certificate authority that is valid for longer',
-    remedy: 'plan its replacement with your vendor',
+    expected: 'a certificate authority that is valid for longer',
+    suggestion: 'plan its replacement with your vendor',
     findProblem({ caCertificates }, minDays, now) {
       const first = caCertificates.toSorted((a, b) => a.expiresAt.getTime() - b.expiresAt.getTime())[0]
       return first && first.expiresAt.getTime() - now < minDays * dayMs ? formatExpiry(first.expiresAt, now) : undefined

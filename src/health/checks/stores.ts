@@ -16,10 +16,10 @@ function findStoreProblem(
   if (!firstProblem) return undefined
   const unknownFlag = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
   return {
-    well: false,
+    passed: false,
     ...unknownFlag,
-    saw: problems.map(({ says }) => says).join(' '),
-    wanted: expectedText,
+    observed: problems.map(({ message }) => message).join(' '),
+    expected: expectedText,
     next: firstProblem.next,
   }
 }
@@ -39,7 +39,7 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
       const healthyText = 'none that this host wrote is missing'
       return (
         findStoreProblem(storeStatuses, ['lost'], expected) ??
-        (unreachable ? { ...unreachable, severity: 'warning' } : { well: true, saw: healthyText, wanted: expected })
+        (unreachable ? { ...unreachable, severity: 'warning' } : { passed: true, observed: healthyText, expected })
       )
     },
   },
@@ -52,10 +52,16 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     source,
     async ask({ getStores }) {
       const storeStatuses = await getStores()
-      const wanted = 'the newest good backup in every store'
-      if (storeStatuses.length < 2) return { well: true, saw: 'there is no second store', wanted }
-      const saw = `no store is behind: ${storeStatuses.map(({ name }) => name).join(', ')}`
-      return findStoreProblem(storeStatuses, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
+      const expected = 'the newest good backup in every store'
+      if (storeStatuses.length < 2) return { passed: true, observed: 'there is no second store', expected }
+      const observed = `no store is behind: ${storeStatuses.map(({ name }) => name).join(', ')}`
+      return (
+        findStoreProblem(storeStatuses, ['unreachable', 'behind', 'lost'], expected) ?? {
+          passed: true,
+          observed,
+          expected,
+        }
+      )
     },
   },
   {
@@ -68,13 +74,13 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     async ask({ getSchedule }) {
       const schedule = await getSchedule()
       const expected = 'a schedule that works, if this host has one'
-      if (!schedule) return { well: true, saw: 'none is installed on this host', wanted: expected }
-      if (schedule.problems.length === 0) return { well: true, saw: `scheduled: ${schedule.cron}`, wanted: expected }
+      if (!schedule) return { passed: true, observed: 'none is installed on this host', expected }
+      if (schedule.problems.length === 0) return { passed: true, observed: `scheduled: ${schedule.cron}`, expected }
       return {
-        well: false,
-        saw: schedule.problems.join('; '),
-        wanted: expected,
-        remedy: schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
+        passed: false,
+        observed: schedule.problems.join('; '),
+        expected,
+        suggestion: schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
       }
     },
   },

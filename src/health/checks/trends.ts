@@ -15,13 +15,13 @@ import {
 } from '../checklist/metrics-readings.ts'
 
 interface TrendResult {
-  readonly saw: string
+  readonly observed: string
   readonly isWorse: boolean
 }
 
 interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly expected: string
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
   /**
    * Decides whether the metric got worse.
    * @param readings the readings of the period: at least two, ending with the current one
@@ -31,19 +31,21 @@ interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   judge(readings: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
 }
 
-const defineTrendCheck = ({ expected, remedy, judge, ...checkFields }: TrendCheck): HealthCheck => ({
+const defineTrendCheck = ({ expected, suggestion: remedy, judge, ...checkFields }: TrendCheck): HealthCheck => ({
   ...checkFields,
-  remedy,
+  suggestion: remedy,
   overTime: true,
   async ask(dataSource, checkThreshold) {
     const { since: periodReadings, earlier } = await splitReadingsByPeriod(dataSource)
     const trendResult = periodReadings.length < 2 ? undefined : judge(periodReadings, checkThreshold, earlier)
     if (!trendResult) {
       const suggestion = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
-      return { well: false, saw: 'nothing to compare with', wanted: expected, remedy: suggestion, severity: 'note' }
+      return { passed: false, observed: 'nothing to compare with', expected, suggestion, severity: 'note' }
     }
-    const saw = `${trendResult.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(periodReadings)) * 60)}`
-    return trendResult.isWorse ? { well: false, saw, wanted: expected, remedy } : { well: true, saw, wanted: expected }
+    const observed = `${trendResult.observed} in ${formatDuration(Math.round(getMinutesBetweenReadings(periodReadings)) * 60)}`
+    return trendResult.isWorse
+      ? { passed: false, observed, expected, suggestion: remedy }
+      : { passed: true, observed, expected }
   },
 })
 
@@ -55,7 +57,9 @@ const limitEventCount =
   (eventKind: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
   (readings, maxEventCount) => {
     const eventCount = countTaskOrAgentEvents(readings, eventKind)
-    return eventCount === undefined ? undefined : { saw: describe(eventCount), isWorse: eventCount > maxEventCount }
+    return eventCount === undefined
+      ? undefined
+      : { observed: describe(eventCount), isWorse: eventCount > maxEventCount }
   }
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
@@ -86,11 +90,14 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     expected: 'about as many failed, lost and killed tasks as before',
-    remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
+    suggestion: suggest`see which apps fail:  dcosctl check apps-stay-up`,
     judge(periodReadings, maxFailuresPerMinute, readingsBeforePeriod) {
       const { ended: failed, rate, usual } = measureTaskFailures(periodReadings, readingsBeforePeriod)
       if (failed === undefined) return undefined
-      return { saw: `${failed} tasks failed, lost or killed`, isWorse: rate > maxFailuresPerMinute && rate > 3 * usual }
+      return {
+        observed: `${failed} tasks failed, lost or killed`,
+        isWorse: rate > maxFailuresPerMinute && rate > 3 * usual,
+      }
     },
   }),
   defineTrendCheck({
@@ -102,7 +109,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost tasks' },
     expected: 'no lost tasks',
-    remedy: suggest`look for agents that come and go:  dcosctl check agents-connected`,
+    suggestion: suggest`look for agents that come and go:  dcosctl check agents-connected`,
     judge: limitEventCount('lost', lostTaskCount => `${lostTaskCount} tasks lost`),
   }),
   defineTrendCheck({
@@ -114,7 +121,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost agents' },
     expected: 'no lost agents, unless you took them down',
-    remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
+    suggestion: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
     judge: limitEventCount('removed', lostAgentCount => `${lostAgentCount} agents lost`),
   }),
   defineTrendCheck({
@@ -126,7 +133,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 0, unit: 'agents that came back' },
     expected: 'no agents that came back, unless you restarted them',
-    remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
+    suggestion: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
     judge: limitEventCount('returned', agentReturnCount => `agents came back ${agentReturnCount} times`),
   }),
   defineTrendCheck({
@@ -138,14 +145,14 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/ (our own limit)',
     limit: { usual: 2, unit: 'restarts of one service' },
     expected: 'services that keep running',
-    remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
+    suggestion: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
     judge(readings, maxRestarts) {
       if (readings.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
       const flappingUnits = [...countServiceRestarts(readings)].filter(([, restartCount]) => restartCount > maxRestarts)
       const restartSummary = formatShortList(
         flappingUnits.map(([masterAndUnit, times]) => `${masterAndUnit.replace(' ', ': ')} restarted ${times} times`),
       )
-      return { saw: restartSummary || 'no service restarted often', isWorse: flappingUnits.length > 0 }
+      return { observed: restartSummary || 'no service restarted often', isWorse: flappingUnits.length > 0 }
     },
   }),
   defineTrendCheck({
@@ -157,14 +164,17 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'our own limit; growth below 1,000 znodes does not count',
     limit: { usual: 20, unit: '% more znodes a day' },
     expected: 'about as many znodes as before',
-    remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
+    suggestion: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
     judge(readings, maxDailyGrowthPercent) {
       const [firstZnodeCount, lastZnodeCount] = getFirstAndLast(readings, 'znodes')
       if (firstZnodeCount === undefined || lastZnodeCount === undefined) return undefined
       const newZnodes = lastZnodeCount - firstZnodeCount
       const elapsedDays = Math.max(1, getMinutesBetweenReadings(readings) / 60 / 24)
       const isWorse = newZnodes >= 1000 && newZnodes * 100 > firstZnodeCount * maxDailyGrowthPercent * elapsedDays
-      return { saw: `${Math.abs(newZnodes).toLocaleString('en')} znodes ${newZnodes < 0 ? 'fewer' : 'more'}`, isWorse }
+      return {
+        observed: `${Math.abs(newZnodes).toLocaleString('en')} znodes ${newZnodes < 0 ? 'fewer' : 'more'}`,
+        isWorse,
+      }
     },
   }),
   defineTrendCheck({
@@ -176,16 +186,22 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     source: 'our own limit; fewer than 100 more do not count',
     limit: { usual: 2, unit: 'times as many connections or watches' },
     expected: 'about as many connections and watches as before',
-    remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
+    suggestion: suggest`see whose they are:  echo cons | nc MASTER 2181`,
     judge(readings, maxGrowthFactor) {
       const clientAndWatchTrends = (['clients', 'watches'] as const).map(metric => {
         const [first, last] = getFirstAndLast(readings, metric)
         if (first === undefined || last === undefined) return undefined
-        return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * maxGrowthFactor }
+        return {
+          observed: `${first} to ${last} ${metric}`,
+          isWorse: last >= first + 100 && last > first * maxGrowthFactor,
+        }
       })
       const trends = clientAndWatchTrends.flatMap(trend => trend ?? [])
       if (trends.length < clientAndWatchTrends.length) return undefined
-      return { saw: `from ${trends.map(({ saw }) => saw).join(', ')}`, isWorse: trends.some(({ isWorse }) => isWorse) }
+      return {
+        observed: `from ${trends.map(({ observed }) => observed).join(', ')}`,
+        isWorse: trends.some(({ isWorse }) => isWorse),
+      }
     },
   }),
 ]

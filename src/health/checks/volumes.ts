@@ -16,11 +16,12 @@ export const volumesKnownHealthCheck: HealthCheck = {
   source: 'https://mesosphere.github.io/marathon/docs/persistent-volumes.html',
   async ask({ ctx }) {
     const { volumeCount, silentNodes, silentActiveNodes: silentAgents, causes } = await findVolumeProblems(ctx)
-    const wanted = 'a scheduler for each volume, and a volume for each instance that has had one'
+    const expected = 'a scheduler for each volume, and a volume for each instance that has had one'
     const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
     const count = formatCount(volumeCount, 'persistent volume') + unseen
-    if (causes.length === 0) return withAgentGaps({ well: true, saw: count, wanted }, { silentAgents }, 'warning')
-    const saw = causes.map(({ says }) => says).join(' ')
-    return { well: false, saw, wanted, next: uniqueSuggestions(causes.flatMap(({ next }) => next)) }
+    if (causes.length === 0)
+      return withAgentGaps({ passed: true, observed: count, expected }, { silentAgents }, 'warning')
+    const observed = causes.map(({ message }) => message).join(' ')
+    return { passed: false, observed, expected, next: uniqueSuggestions(causes.flatMap(({ next }) => next)) }
   },
 }

@@ -15,13 +15,13 @@ export const znodeSizeHealthCheck: HealthCheck = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
   limit: { usual: 512, unit: 'KB' },
   async ask({ getNewestBackup }, maxKib) {
-    const wanted = `at most ${maxKib} KB in each znode, and in each list of children`
+    const expected = `at most ${maxKib} KB in each znode, and in each list of children`
     const takeBackup = suggest`take a backup:  dcosctl backup`
     const newestBackup = await getNewestBackup()
     const { largestZnode, longestChildList } = (newestBackup && findZookeeperContent(newestBackup.manifest)) ?? {}
     if (!largestZnode) {
-      const saw = "can't tell: there is no backup that says it"
-      return { well: false, saw, wanted, remedy: takeBackup, severity: 'note' }
+      const observed = "can't tell: there is no backup that says it"
+      return { passed: false, observed, expected, suggestion: takeBackup, severity: 'note' }
     }
 
     const maxBytes = maxKib * 1024
@@ -32,22 +32,28 @@ export const znodeSizeHealthCheck: HealthCheck = {
         : undefined
 
     if (largestZnode.bytes > maxBytes) {
-      const saw = listProblem === undefined ? dataText : `${dataText}; ${listProblem}`
-      const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
-      return { well: false, saw, wanted, remedy, ...(largestZnode.bytes < 2 * maxBytes && { severity: 'warning' }) }
+      const observed = listProblem === undefined ? dataText : `${dataText}; ${listProblem}`
+      const suggestion = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
+      return {
+        passed: false,
+        observed,
+        expected,
+        suggestion,
+        ...(largestZnode.bytes < 2 * maxBytes && { severity: 'warning' }),
+      }
     }
 
     if (listProblem !== undefined) {
-      const remedy =
+      const suggestion =
         'have its application delete the children that it no longer needs, or raise jute.maxbuffer in its clients'
-      return { well: false, saw: listProblem, wanted, remedy, severity: 'warning' }
+      return { passed: false, observed: listProblem, expected, suggestion, severity: 'warning' }
     }
 
     if (!longestChildList) {
-      const saw = `${dataText}; can't tell of lists of children: an older dcosctl took the newest backup`
-      return { well: false, saw, wanted, remedy: takeBackup, severity: 'note' }
+      const observed = `${dataText}; can't tell of lists of children: an older dcosctl took the newest backup`
+      return { passed: false, observed, expected, suggestion: takeBackup, severity: 'note' }
     }
 
-    return { well: true, saw: dataText, wanted }
+    return { passed: true, observed: dataText, expected }
   },
 }

@@ -14,7 +14,7 @@ interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly readMetric: (mntrCounters: MntrCounters) => number | undefined
   /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
   readonly limitSuffix: string
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
@@ -26,9 +26,9 @@ const defineLoadCheck = ({ readMetric, limitSuffix: wordsAfterLimit, ...checkFie
     const formatWithUnit = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${checkFields.limit.unit}`
     const highestSeen = Math.max(0, ...getSuccessfulAnswerValues(mntrAnswers).flatMap(mntr => readMetric(mntr) ?? []))
     const wording = {
-      saw: `at most ${formatWithUnit(highestSeen)}`,
-      wanted: `at most ${formatWithUnit(metricLimit)} ${wordsAfterLimit}`.trim(),
-      remedy: checkFields.remedy,
+      observed: `at most ${formatWithUnit(highestSeen)}`,
+      expected: `at most ${formatWithUnit(metricLimit)} ${wordsAfterLimit}`.trim(),
+      suggestion: checkFields.suggestion,
     }
     return evaluateRespondingNodes(mntrAnswers, wording, 'dcosctl check zookeeper-quorum', mntrCounters => {
       const metricValue = readMetric(mntrCounters)
@@ -57,7 +57,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 50, unit: 'ms' },
     readMetric: readCounter('zk_avg_latency'),
     limitSuffix: 'on average',
-    remedy: slowServerSuggestion,
+    suggestion: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-slowest',
@@ -68,7 +68,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 100, unit: 'ms' },
     readMetric: readCounter('zk_max_latency'),
     limitSuffix: 'for the slowest request since its start',
-    remedy: slowServerSuggestion,
+    suggestion: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-queue',
@@ -80,7 +80,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     looks: { times: 7, apart: 10 },
     readMetric: readCounter('zk_outstanding_requests'),
     limitSuffix: 'waiting',
-    remedy: slowServerSuggestion,
+    suggestion: slowServerSuggestion,
   }),
   defineLoadCheck({
     id: 'zookeeper-znodes',
@@ -91,7 +91,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 1_000_000, unit: 'znodes' },
     readMetric: readCounter('zk_znode_count'),
     limitSuffix: '',
-    remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
+    suggestion: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
     id: 'zookeeper-size',
@@ -105,7 +105,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
       return dataSizeBytes === undefined ? undefined : Math.round(dataSizeBytes / 1024 / 1024)
     },
     limitSuffix: 'of data',
-    remedy: suggest`find who writes it:  dcosctl inspect zookeeper FILE --stats`,
+    suggestion: suggest`find who writes it:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
     id: 'zookeeper-watches',
@@ -116,7 +116,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 20_000, unit: 'watches' },
     readMetric: readCounter('zk_watch_count'),
     limitSuffix: '',
-    remedy: suggest`see how many clients hold them:  echo wchs | nc MASTER 2181`,
+    suggestion: suggest`see how many clients hold them:  echo wchs | nc MASTER 2181`,
   }),
   defineLoadCheck({
     id: 'zookeeper-files',
@@ -131,7 +131,7 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
       return openFileCount === undefined || !maxOpenFiles ? undefined : Math.round((openFileCount / maxOpenFiles) * 100)
     },
     limitSuffix: 'in use',
-    remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
+    suggestion: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
   }),
 ]
 
@@ -148,13 +148,20 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
       mntrCounters => mntrCounters.get('zk_server_state') === 'leader',
     )
     const followerCount = masterNames.length - 1
-    const wanted = `${followerCount} followers in sync, no pending syncs`
-    if (followerCount === 0) return { well: true, saw: 'there is one server', wanted }
-    const remedy = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
+    const expected = `${followerCount} followers in sync, no pending syncs`
+    if (followerCount === 0) return { passed: true, observed: 'there is one server', expected }
+    const suggestion = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
     const [synced, pending] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
     if (synced === undefined || pending === undefined)
-      return { well: false, saw: leader ? 'the leader does not report it' : 'no server leads', wanted, remedy }
-    const saw = `${synced} of ${followerCount} in sync, ${pending} pending syncs`
-    return synced >= followerCount && pending === 0 ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
+      return {
+        passed: false,
+        observed: leader ? 'the leader does not report it' : 'no server leads',
+        expected,
+        suggestion,
+      }
+    const observed = `${synced} of ${followerCount} in sync, ${pending} pending syncs`
+    return synced >= followerCount && pending === 0
+      ? { passed: true, observed, expected }
+      : { passed: false, observed, expected, suggestion }
   },
 }

@@ -40,9 +40,9 @@ export const zookeeperSecurityHealthCheck: HealthCheck = {
     // A leader with leaderServes=no does not tell its version.
     const answers = (await fetchSrvr()).filter(answer => !('value' in answer && answer.value.takesNoClients))
     const wording = {
-      saw: [...new Set(getSuccessfulAnswerValues(answers).map(describeBuild))].join(', '),
-      wanted: 'a release with the fix',
-      remedy: 'take a backup, then upgrade one member at a time, the leader last',
+      observed: [...new Set(getSuccessfulAnswerValues(answers).map(describeBuild))].join(', '),
+      expected: 'a release with the fix',
+      suggestion: 'take a backup, then upgrade one member at a time, the leader last',
     }
     return evaluateRespondingNodes(answers, wording, suggest`see why:  dcosctl check`, (server, node) =>
       findSecurityProblem(server, ctx.setupAtLogin?.get(node)),

@@ -101,7 +101,7 @@ export async function getBackupStatus(
   const { standing } = ctx.stateFolder === undefined ? { standing: [] } : await readWarningRecord(ctx.stateFolder)
   const warnings = [
     ...new Set([...(newest ? listObjectWarnings(newest.manifest) : []).map(toStoredSuggestion), ...standing]),
-    ...[describeDoubtfulBackup(ctx.file, normal)?.says ?? []].flat(),
+    ...[describeDoubtfulBackup(ctx.file, normal)?.message ?? []].flat(),
     ...(await describeLocalTrouble(ctx)),
   ]
   const warningsField = warnings.length > 0 && { backupWarnings: warnings }
@@ -180,7 +180,7 @@ export function formatBackupStatus(
     newestBackupLine,
     ...(newest?.limits ?? []),
     ...backupWarnings.map(warning => `Warning: ${warning}`),
-    ...(deletedHint ? [deletedHint.says] : []),
+    ...(deletedHint ? [deletedHint.message] : []),
     ...formatSkipReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', unusable),
     ...formatSkipReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
   ]

@@ -106,9 +106,9 @@ export async function captureQueryResultOrError<T>(
     return {
       trouble: errorMessage(error),
       ...(provesServiceDown(error) && { isDown: true }),
-      ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
+      ...(error instanceof StoreError && error.suggestion !== undefined && { suggestion: error.suggestion }),
       ...((error instanceof ZookeeperUnaskableError || error instanceof ZookeeperHangsUpError) &&
-        error.next[0] !== undefined && { remedy: error.next[0] }),
+        error.next[0] !== undefined && { suggestion: error.next[0] }),
       ...(error instanceof ZookeeperHangsUpError && { hangsUp: true }),
       ...(isAwaitingQuorum && { lacksQuorum: isAwaitingQuorum }),
       ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !isAwaitingQuorum)) && {

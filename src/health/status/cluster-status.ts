@@ -20,7 +20,7 @@ export interface QueryFailure<T> {
   readonly trouble: string
   /** True if the service is certainly down. Otherwise it may be healthy but unreachable. */
   readonly isDown?: true
-  readonly remedy?: Suggestion
+  readonly suggestion?: Suggestion
   /** True if the answer may still arrive. */
   readonly isPending?: true
   /** True if the service accepted the request but didn't respond. */
@@ -42,7 +42,7 @@ export const getQueryValueIfAnswered = <T>(queryResult: QueryResult<T>): T | und
 
 /** A Mesos master's role. It is `not-recovered` until it has recovered its registrar log, or as the leader its registry. */
 export type MesosMasterState =
-  MasterHealth['standing'] | 'leading-without-quorum' | 'leading-not-recovered' | 'standby-not-recovered'
+  MasterHealth['state'] | 'leading-without-quorum' | 'leading-not-recovered' | 'standby-not-recovered'
 
 export const isNotRecovered = (state: MesosMasterState | undefined): boolean =>
   state === 'elected-not-recovered' || state === 'leading-not-recovered' || state === 'standby-not-recovered'
@@ -65,7 +65,7 @@ export interface AgentsSummary {
   /** The `inactive` agents that Mesos also lists as active under another id. */
   readonly twice?: readonly NodeName[]
   /** Agents that an operator drained or deactivated. */
-  readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStatus; readonly since?: string }[]
+  readonly deactivated: readonly { readonly name: NodeName; readonly state: AgentStatus; readonly since?: string }[]
   /** Agents of the cluster file whose machines are down for maintenance. */
   readonly inMaintenance?: readonly NodeName[]
   /** Agents that Mesos marked unreachable, including the old ids of agents whose disk was wiped. */
@@ -102,7 +102,7 @@ export interface AppsSummary {
 export interface SdkServiceState {
   readonly name: string
   readonly state: 'healthy' | 'deploying' | 'unhealthy' | 'unknown'
-  readonly says: string
+  readonly message: string
   readonly next: readonly Suggestion[]
 }
 
@@ -110,7 +110,7 @@ export interface SdkServiceState {
 export interface HealthChecksSummary {
   readonly at: Date
   readonly all: number
-  readonly failed: readonly { readonly id: string; readonly saw: string; readonly unknown?: true }[]
+  readonly failed: readonly { readonly id: string; readonly observed: string; readonly unknown?: true }[]
 }
 
 /** Identifies something that isn't working, either on one node or in the whole cluster. */
@@ -122,7 +122,7 @@ export interface DiagnosedCause {
   readonly id: string
   /** The nodes that have the fault. */
   readonly nodes: readonly NodeName[]
-  readonly says: string
+  readonly message: string
   readonly next: readonly Suggestion[]
   readonly explains: readonly Symptom[]
   /** What has changed on these nodes, or differs from a healthy one. None of it is proven to be the cause. */

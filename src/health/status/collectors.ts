@@ -5,17 +5,17 @@ import { hideWaitIndicator } from '../../base/text/waiting.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fullDiagnosis, type StatusOptions } from '../causes/complete-diagnosis.ts'
 import { formatCauseLines } from '../causes/format-causes.ts'
-import { toStatusJson } from '../json.ts'
+import { toEnsembleStatusJson, toStatusJson } from '../json.ts'
 import { countMesosQuorum, countZookeeperQuorum, describeLostQuorum } from '../quorum.ts'
 import { mapQueryResult, QueryCache } from './cached-query.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { getClusterStatus } from './dcos-status.ts'
-import { type EnsembleStatus, getEnsembleStatus } from './ensemble-status.ts'
+import { getEnsembleStatus } from './ensemble-status.ts'
 import { buildClusterStatusLayout, buildEnsembleStatusLayout, type StatusLayout } from './layout.ts'
 import { formatStatusPage } from './page.ts'
 
 export interface CollectedStatus {
-  readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus
+  readonly json: ReturnType<typeof toStatusJson | typeof toEnsembleStatusJson>
   /** Says which service is down, if one is. */
   readonly outage: string | undefined
   layOut(now: Date): StatusLayout
@@ -44,7 +44,7 @@ const collectEnsemble: StatusCollector['collect'] = async (ctx, now, options) =>
   const ensembleStatus = await getEnsembleStatus(ctx, now, options)
   const modes = ensembleStatus.members.map(({ server }) => mapQueryResult(server, ({ mode }) => mode))
   return {
-    json: ensembleStatus,
+    json: toEnsembleStatusJson(ensembleStatus),
     outage: describeLostQuorum('ZooKeeper', countZookeeperQuorum(modes)),
     layOut: shownAt => buildEnsembleStatusLayout(ensembleStatus, shownAt),
   }

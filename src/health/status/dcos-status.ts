@@ -87,7 +87,7 @@ export async function getClusterStatus(
     backup,
     stores,
     nightly,
-    lock: mapQueryResult(lock, lockSummary => lockSummary?.says ?? null),
+    lock: mapQueryResult(lock, lockSummary => lockSummary?.message ?? null),
   }
   const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await completeDiagnosis({
@@ -167,7 +167,7 @@ async function queryMaster(
     query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
   ])
   const isMarathonLeader = (await pendingMarathonLeader) === address
-  const mesosState = getQueryValueIfAnswered(mesosHealthResult)?.standing
+  const mesosState = getQueryValueIfAnswered(mesosHealthResult)?.state
   return {
     name,
     address,

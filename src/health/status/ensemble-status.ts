@@ -78,7 +78,7 @@ export async function getEnsembleStatus(
       address,
       server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
     })),
-    lock: mapQueryResult(lock, lockSummary => lockSummary?.says ?? null),
+    lock: mapQueryResult(lock, lockSummary => lockSummary?.message ?? null),
     backup,
     stores,
     nightly,

@@ -119,7 +119,10 @@ export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, no
   if (failed.length === 0) return [`${all} passed ${checkedAgoText}`]
   const open = failed.filter(({ unknown }) => unknown).length
   const counts = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
-  return [`Of ${all}, ${counts.flat().join(', ')} ${checkedAgoText}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
+  return [
+    `Of ${all}, ${counts.flat().join(', ')} ${checkedAgoText}`,
+    ...failed.map(({ id, observed }) => `${id}: ${observed}`),
+  ]
 }
 
 /**

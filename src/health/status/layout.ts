@@ -77,7 +77,7 @@ export function buildEnsembleStatusLayout(ensembleStatus: EnsembleStatus, now: D
       : [name, address, server.lacksQuorum ? 'no quorum' : server.isDown ? 'down' : '?', '', ''],
   )
   const noLoginNodes = listNodesWithoutLogin(causes)
-  const storeProblemMessages = listStoreProblems(stores).map(({ says }) => says)
+  const storeProblemMessages = listStoreProblems(stores).map(({ message }) => message)
   return {
     cluster,
     causes,

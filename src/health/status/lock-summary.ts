@@ -39,7 +39,7 @@ export async function summarizeLockHolder(ctx: ClusterContext, lockHolder: LockH
   const progressText = await describeLocalRunProgress(localRun)
   const lanes = 'state' in localRun ? [...localRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
-    says: [describeLockHolder(lockHolder), progressText ?? []].flat().join('. '),
+    message: [describeLockHolder(lockHolder), progressText ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
     activeRunName: lockHolder.driver && lockHolder.run,
     run: await describeLockingRun(ctx, lockHolder, localRun),
@@ -64,16 +64,16 @@ async function askGateAgain(
     // Only a run executes the hook, and without it a pass says too little.
     const { hooks, ...plan } = state.plan
     const verdict = await askCheck(check, ctx, { ...state, plan })
-    return verdict.well && hooks?.check && check.ask === 'still-healthy' ? undefined : verdict
+    return verdict.passed && hooks?.check && check.type === 'still-healthy' ? undefined : verdict
   }
   return withTimeLimit(gateTimeoutMs, ask(), () => new OperationError('no answer')).catch(() => undefined)
 }
 
 /** Returns the run as if it had paused just now, with what its gate finds and suggests today. */
-function withVerdict(state: RunState, { remedy: _, ...stop }: RunStopReason, verdict: CheckVerdict) {
+function withVerdict(state: RunState, { suggestion: _, ...stop }: RunStopReason, verdict: CheckVerdict) {
   return {
     state: { ...state, gates: new Map(state.gates).set(stop.part, { is: 'unwell', verdict }) },
-    stop: { ...stop, ...(verdict.remedy && { remedy: fillInGateId(verdict.remedy, stop.part) }) },
+    stop: { ...stop, ...(verdict.suggestion && { suggestion: fillInGateId(verdict.suggestion, stop.part) }) },
   }
 }
 
@@ -86,7 +86,7 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
   const runSubject = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
     return {
-      says: `${runSubject} is running.`,
+      message: `${runSubject} is running.`,
       next: [suggest`wait until it pauses or ends, then look again:  dcosctl status`],
     }
   if ('state' in listed && listed.state.status.is === 'paused') {
@@ -98,24 +98,32 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
     const settingsDriftNotes = describeSettingsDrift(state, ctx.file)
     // The status also goes into pages, monitors and support archives.
     const stopLines = describeStop(heading, stop, state).map(withoutCommandOutput)
-    const says = [
-      ...(verdict?.well ? [`${heading}. The check that stopped it passes now.`] : stopLines),
+    const message = [
+      ...(verdict?.passed ? [`${heading}. The check that stopped it passes now.`] : stopLines),
       ...(heldServicesText === undefined ? describeNodeProgress(state) : [heldServicesText]),
       ...settingsDriftNotes,
     ].join(' ')
     const listSuggestions = (hasDiagnosedCause: boolean) =>
-      verdict?.well
+      verdict?.passed
         ? [suggest`continue:  dcosctl run resume`]
         : suggestForPausedRun(stop, state, settingsDriftNotes.length > 0, hasDiagnosedCause).filter(
             suggestion => String(suggestion) !== String(runningStepsSuggestion),
           )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(state)
-    return { says, next: listSuggestions(false), pausedRun: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
+    return {
+      message,
+      next: listSuggestions(false),
+      pausedRun: { mayHaveStopped, nextAfterCause: listSuggestions(true) },
+    }
   }
-  const says = `${runSubject} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
-  if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
+  const message = `${runSubject} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
+  if (lock.cluster !== ctx.file.cluster.id) return { message, next: suggestForOtherClusterLock(lock) }
   const backupId = isDestructiveRestore(restoreScope) ? await findLastBackupBefore(ctx, since, lock.run) : undefined
   const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), backupId)
   const pausedRun = { mayHaveStopped: 'all', nextAfterCause: next } as const
-  return { says: backupId === undefined ? says : `${says} The last backup before it is ${backupId}.`, next, pausedRun }
+  return {
+    message: backupId === undefined ? message : `${message} The last backup before it is ${backupId}.`,
+    next,
+    pausedRun,
+  }
 }

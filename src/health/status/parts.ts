@@ -25,7 +25,7 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   const agents = await discoverAgents(ctx)
   const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const listAgentsWithStatus = (wantedStatus: AgentStatus) =>
-    sortedAgents.flatMap(({ name, standing }) => (standing === wantedStatus ? [name] : []))
+    sortedAgents.flatMap(({ name, state }) => (state === wantedStatus ? [name] : []))
   const mesosAgentListing = await fetchAgents(ctx)
   const unreachableAgents = mesosAgentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
   const registeredAgentNames = agents.map(({ name }) => name)
@@ -35,7 +35,7 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   const missingAgents = absentNames.filter(absentName => !maintenanceNames.includes(absentName))
   const refusedAgents = await findRefusedAgents(ctx, [...listAgentsWithStatus('not active'), ...missingAgents])
   // Skip inactive agents without a version: they are already reported as inactive.
-  const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
+  const countedAgents = agents.filter(({ version, state }) => version !== undefined || state === 'active')
   const agentsByMesosVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
   const activeAgentNames = new Set(listAgentsWithStatus('active'))
   return {
@@ -49,7 +49,7 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
     refusals: refusedAgents,
     deactivated: sortedAgents
       .filter(isAgentDeactivated)
-      .map(({ name, standing, drainedSince }) => ({ name, standing, ...(drainedSince && { since: drainedSince }) })),
+      .map(({ name, state, drainedSince }) => ({ name, state, ...(drainedSince && { since: drainedSince }) })),
     mesos: Object.fromEntries([...agentsByMesosVersion].map(([mesosVersion, agents]) => [mesosVersion, agents.length])),
     used: mesosAgentListing.used,
   }

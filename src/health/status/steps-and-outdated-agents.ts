@@ -58,7 +58,7 @@ export async function findRunningStepsAndOutdatedAgents(
     readAgentsNeedingAttention(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
   ])
-  const liveAgents = mesosAgents.filter(({ standing }) => standing !== 'not active')
+  const liveAgents = mesosAgents.filter(({ state }) => state !== 'not active')
   const known = new Set(mesosAgents.map(({ name }) => name))
   const mismatched = liveAgents.flatMap(({ name, version: mesosVersion }) =>
     mesosVersion !== undefined && mesosVersion !== leaderMesosVersion ? [name] : [],

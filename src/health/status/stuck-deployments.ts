@@ -19,7 +19,7 @@ export interface StuckDeployment {
   /** The reason why the deployment is waiting, if Mesos or Marathon shows one. */
   readonly why: string | undefined
   /** Set if the reason lies with Mesos' allocator, and not with the app. */
-  readonly remedy?: string | undefined
+  readonly suggestion?: string | undefined
   readonly lastGoodBackup: string | undefined
 }
 
@@ -40,7 +40,7 @@ export async function findStuckDeployments(
     since: deployment.version ?? oldestStartIsoTime,
     apps: listAffectedIds(deployment),
     why: waitingDeployments.find(({ id }) => id === deployment.id)?.waitReason,
-    remedy: waitingDeployments.find(({ id }) => id === deployment.id)?.remedy,
+    suggestion: waitingDeployments.find(({ id }) => id === deployment.id)?.suggestion,
     lastGoodBackup: lastBackupBefore,
   }))
 }

@@ -37,7 +37,7 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, n
       suggest`see those that are:  dcosctl check no-deployments`,
     )
   const plan = buildCancelDeploymentPlan(ctx.file.cluster, {
-    do: 'cancel-deployment',
+    type: 'cancel-deployment',
     deployment: deployment.id,
     how: noRollback ? 'stop' : 'roll-back',
     changes: [

@@ -40,7 +40,7 @@ export async function* iterateDefinitionFiles(
   for (const fileOrFolderPath of paths) {
     for (const filePath of await listFiles(fileOrFolderPath)) {
       if (filePath !== fileOrFolderPath && (await resolvesOutsideFolder(fileOrFolderPath, filePath))) {
-        yield { file: filePath, line: 1, says: 'it is a link that leads out of the folder' }
+        yield { file: filePath, line: 1, message: 'it is a link that leads out of the folder' }
         continue
       }
       yield parseDefinitionFile(filePath, await readDefinitionText(filePath))
@@ -55,7 +55,7 @@ export async function* iterateDefinitionFiles(
 export async function readDefinitionFiles(paths: readonly string[]): Promise<readonly DefinitionFile[]> {
   const definitionFiles: DefinitionFile[] = []
   for await (const parsed of iterateDefinitionFiles(paths)) {
-    if ('says' in parsed) throw usageError(`${parsed.file} can't be used, line ${parsed.line}: ${parsed.says}.`)
+    if ('message' in parsed) throw usageError(`${parsed.file} can't be used, line ${parsed.line}: ${parsed.message}.`)
     definitionFiles.push(parsed)
   }
   return definitionFiles
@@ -69,7 +69,7 @@ export function parseDefinitionFile(
   if (problem) return { file: filePath, ...problem }
   const parseResult = parseDefinitions(filePath, text)
   if (!('problems' in parseResult)) return { file: filePath, text, encoding, ...parseResult }
-  return { file: filePath, ...(parseResult.problems[0] ?? { line: 1, says: 'its structure is not as expected' }) }
+  return { file: filePath, ...(parseResult.problems[0] ?? { line: 1, message: 'its structure is not as expected' }) }
 }
 
 /**
@@ -125,5 +125,7 @@ export function findYamlTooLargeProblem(yamlText: string): string | undefined {
 export function parseDefinitions(file: string, text: string): ParsedDocument {
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return parseJsonWithLocations(text)
   const sizeIssue = findYamlTooLargeProblem(text)
-  return sizeIssue === undefined ? parseYamlDocumentsWithLocations(text) : { problems: [{ line: 1, says: sizeIssue }] }
+  return sizeIssue === undefined
+    ? parseYamlDocumentsWithLocations(text)
+    : { problems: [{ line: 1, message: sizeIssue }] }
 }

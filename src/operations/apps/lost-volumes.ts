@@ -41,7 +41,7 @@ export async function withVolumesOfDeletedApps(
   ctx: ClusterContext,
   plan: DcosPlan,
   liveApps: readonly AppOrPod[],
-  deletedIds: readonly string[] = listActions(plan).flatMap(action => (action.do === 'remove-app' ? action.id : [])),
+  deletedIds: readonly string[] = listActions(plan).flatMap(action => (action.type === 'remove-app' ? action.id : [])),
 ): Promise<DcosPlan> {
   const ids = liveApps
     .filter(
@@ -69,7 +69,7 @@ async function listVolumesOfApps(ctx: ClusterContext, ids: readonly string[]): P
 
 /** @param ids the ids of `node` that never come back */
 export async function withVolumesOfAgent(ctx: ClusterContext, plan: DcosPlan, node: NodeName, ids: readonly string[]) {
-  const keepsDisk = listActions(plan).some(action => action.do === 'mark-agent-gone' && action.mayReturn)
+  const keepsDisk = listActions(plan).some(action => action.type === 'mark-agent-gone' && action.mayReturn)
   const heading = `Forgetting an agent gives up its persistent volumes${keepsDisk ? ', whose files stay on its disk' : ''}. Their apps start again with EMPTY ones`
   const risk = await describeLoss(heading, node, listVolumesOfAgent(ctx, node, ids))
   if (!risk) return plan

@@ -67,7 +67,7 @@ async function describeLowerCount(ctx: ClusterContext, appId: string, version: s
 
 /** The new version needs no acceptance, since the old one takes its traffic. */
 async function describeLastInstance(ctx: ClusterContext, plan: DcosPlan): Promise<readonly KeyNote[]> {
-  const scalings = listActions(plan).filter(action => action.do === 'scale-app')
+  const scalings = listActions(plan).filter(action => action.type === 'scale-app')
   const changes = scalings.map(({ kind, id, instances }) => ({ kind, id, newCount: instances }))
   const lowerings = await assessLowerings(ctx, changes)
   return lowerings.filter(({ isOutage }) => !isOutage).map(toLoweringNote)

@@ -29,7 +29,7 @@ export async function fetchRoom(ctx: ClusterContext): Promise<FindShortages> {
   const registeredById = new Map(registered.agents.map(agent => [agent.id, agent]))
   const agents = free.flatMap((each): RoomyAgent | [] => {
     const agent = registeredById.get(each.id)
-    return agent ? { ...each, node: getAgentName(ctx, agent), isActive: agent.standing === 'active' } : []
+    return agent ? { ...each, node: getAgentName(ctx, agent), isActive: agent.state === 'active' } : []
   })
 
   // Most clusters have one region and no GPUs, and need neither request.

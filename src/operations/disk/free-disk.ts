@@ -49,7 +49,7 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
   },
 }
 
-const formatItem = ({ name, says = name }: NodeItems['items'][number]): string => says
+const formatItem = ({ name, message = name }: NodeItems['items'][number]): string => message
 
 interface Freed {
   readonly freedBytes: number

@@ -133,7 +133,7 @@ function addItem(itemsByKind: Map<DeletableDiskItemKind, DeletableDiskItem[]>, r
   const itemKind = deletableDiskItemKinds.find(candidate => candidate === itemKindText)
   if (!itemKind || name === '') return
   const itemsOfKind = itemsByKind.get(itemKind) ?? []
-  const optionalSays = description.trim() === '' ? {} : { says: description.trim() }
+  const optionalSays = description.trim() === '' ? {} : { message: description.trim() }
   const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytesText), ...optionalSays })
   if (!item) return
   itemsOfKind.push(item)

@@ -33,7 +33,7 @@ export interface InstalledPackage {
 interface UnknownUpgrades {
   readonly upgradesTo: null
   readonly problem: string
-  readonly remedy: Suggestion | null
+  readonly suggestion: Suggestion | null
 }
 
 export interface PackageList {
@@ -82,7 +82,7 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
   const toUnknownUpgrades = (error: unknown): UnknownUpgrades => ({
     upgradesTo: null,
     problem: errorMessage(error),
-    remedy: findErrorSuggestion(error) ?? null,
+    suggestion: findErrorSuggestion(error) ?? null,
   })
   const packages = await mapParallel(packagesFromLabels, maxConcurrentCosmosRequests, async installed => {
     const upgrades = await fetchPackageUpgrades(ctx, installed).catch(toUnknownUpgrades)
@@ -108,7 +108,7 @@ export function formatPackageList({ dcos: targetDcosVersion, packages }: Package
   const problemLines = [...Map.groupBy(unqueryablePackages, ({ problem }) => problem)].flatMap(([problem, affected]) =>
     wrapText(`${formatShortList(affected.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
-  const nextSteps = uniqueSuggestions(unqueryablePackages.flatMap(({ remedy }) => remedy ?? []))
+  const nextSteps = uniqueSuggestions(unqueryablePackages.flatMap(({ suggestion }) => suggestion ?? []))
   if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))
     nextSteps.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${targetDcosVersion ?? ''}`]

@@ -106,7 +106,7 @@ async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: 
     const [firstFinding] = parseResult.findings
     throw nothingWrittenError(
       'CHECK_FAILED',
-      `The cluster file in ${manifest.backup} can't be used by this version: line ${firstFinding?.line}: ${firstFinding?.path} ${firstFinding?.says}.`,
+      `The cluster file in ${manifest.backup} can't be used by this version: line ${firstFinding?.line}: ${firstFinding?.path} ${firstFinding?.message}.`,
     )
   }
   const hookNotes = parseDocument(clusterFile).has('hooks')

@@ -106,6 +106,10 @@ async function checkBucket(bucketSettings: Bucket): Promise<void> {
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
     const showsStoreFix = error.kind === 'denied' || error.kind === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(showsStoreFix && error.remedy ? [error.remedy] : []), suggestion)
+    throw refusedError(
+      `${errorMessage(error)}.`,
+      ...(showsStoreFix && error.suggestion ? [error.suggestion] : []),
+      suggestion,
+    )
   }
 }

@@ -18,8 +18,8 @@ import { findMachineDifferences } from './same-machine-gate.ts'
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, _signal, _isRetry, run) => {
   const undropped = check.nodes.filter(node => !run?.dropped.has(node))
   const bootByNode = new Map<NodeName, NextBoot>()
-  const remedy = (node: NodeName) => bootByNode.get(node)?.suggestion ?? suggest`see why:  dcosctl status`
-  const texts = { wanted: survivesRebootWanted, passText: formatNOfNNodes(undropped, 'node'), remedy }
+  const suggestion = (node: NodeName) => bootByNode.get(node)?.suggestion ?? suggest`see why:  dcosctl status`
+  const texts = { expected: survivesRebootWanted, passText: formatNOfNNodes(undropped, 'node'), suggestion }
   const verdict = await checkEveryNode(undropped, texts, async node => {
     const boot = await fetchNextBoot(ctx, node)
     bootByNode.set(node, boot)
@@ -29,17 +29,17 @@ export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, c
     const warning = bootByNode.get(node)?.warning
     return warning ? { node, message: `on ${node}, ${warning}` } : []
   })
-  return verdict.well && warnings.length > 0 ? { ...verdict, warning: formatNodeProblems(warnings) } : verdict
+  return verdict.passed && warnings.length > 0 ? { ...verdict, warning: formatNodeProblems(warnings) } : verdict
 }
 
 export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx) => {
   const { Docker: dockerVersion } = (await fetchBootFacts(ctx, check.node)).versions
-  const wanted = 'the same Docker, or a supported one'
-  const saw = `Docker ${dockerVersion ?? 'is not installed'}`
+  const expected = 'the same Docker, or a supported one'
+  const observed = `Docker ${dockerVersion ?? 'is not installed'}`
   const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
-  if (dockerVersion === check.before.Docker || problem === undefined) return { well: true, saw, wanted }
+  if (dockerVersion === check.before.Docker || problem === undefined) return { passed: true, observed, expected }
   const suggestion = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: problem, wanted, remedy: suggestion, differences: [saw] }
+  return { passed: false, observed: problem, expected, suggestion, differences: [observed] }
 }
 
 export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx, _signal, _isRetry, run) => {
@@ -57,5 +57,5 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
       ),
     needsReboot === true && 'it still asks for a reboot',
   )
-  return { well: true, saw: texts.join('; '), wanted: 'an answer' }
+  return { passed: true, observed: texts.join('; '), expected: 'an answer' }
 }

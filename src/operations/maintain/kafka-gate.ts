@@ -51,13 +51,13 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, s
   const expectedText = 'every replica in sync'
   const { ifBrokerOn } = check
   if (ifBrokerOn && !(await fetchBootFacts(ctx, ifBrokerOn)).hasKafkaBroker)
-    return { well: true, saw: `no broker runs on ${ifBrokerOn}`, wanted: expectedText }
+    return { passed: true, observed: `no broker runs on ${ifBrokerOn}`, expected: expectedText }
   const roots = ifBrokerOn ? await findKafkaRoots(ctx) : check.roots
   if (roots.length === 0)
     return {
-      well: true,
-      saw: 'its broker is not in this ensemble',
-      wanted: expectedText,
+      passed: true,
+      observed: 'its broker is not in this ensemble',
+      expected: expectedText,
       warning: `the replicas of the broker on ${ifBrokerOn} were not asked`,
     }
   const znodeCollector = new ApplicationZnodeCollector([kafkaApplication])
@@ -65,10 +65,10 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, s
   await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, znodeCollector), { signal })
   const kafkaTrees = roots.map(chroot => znodeCollector.get(kafkaApplication, chroot))
   if (kafkaTrees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
-    return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted: expectedText }
+    return { passed: false, unknown: true, observed: "Kafka's topics can't be read", expected: expectedText }
   const laggingPartitionTexts = kafkaTrees.flatMap(listLaggingPartitions)
-  if (laggingPartitionTexts.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
-  const saw = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
-  const remedy = 'see that these brokers run, and let them catch up'
-  return { well: false, saw, wanted: expectedText, remedy, ...atThisGate(laggingPartitionTexts) }
+  if (laggingPartitionTexts.length === 0) return { passed: true, observed: expectedText, expected: expectedText }
+  const observed = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
+  const suggestion = 'see that these brokers run, and let them catch up'
+  return { passed: false, observed, expected: expectedText, suggestion, ...atThisGate(laggingPartitionTexts) }
 }

@@ -45,28 +45,34 @@ function describeChange(before: AgentResources, after: AgentResources): string {
 /** The agent itself says its id, since Mesos lists the old one until the new one has registered. */
 export const machineRegisteredCheck: GateCheck<'machine-registered'> = async (check, ctx) => {
   const { node, before } = check
-  const wanted = `registered${before ? ', with its volumes and reservations' : ''}`
+  const expected = `registered${before ? ', with its volumes and reservations' : ''}`
   const own = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
   const { id, agentStatus = 'not active' } = await fetchAgentStatus(ctx, check)
   if (own?.id !== id || agentStatus === 'not active') {
-    const saw = `${own ? `${node} has not registered` : `the agent on ${node} does not answer`} (${describeAgentAbsence(ctx, node)})`
+    const observed = `${own ? `${node} has not registered` : `the agent on ${node} does not answer`} (${describeAgentAbsence(ctx, node)})`
     return {
-      well: false,
-      saw,
-      wanted,
-      remedy: suggestUnitRestart(node, 'agent'),
+      passed: false,
+      observed,
+      expected,
+      suggestion: suggestUnitRestart(node, 'agent'),
       ...atThisGate([`${node} is not active`]),
     }
   }
   resetAgentUnreachableTimer(ctx, node)
-  if (id === check.id) return { well: true, saw: `${agentStatus}, with its old id`, wanted }
+  if (id === check.id) return { passed: true, observed: `${agentStatus}, with its old id`, expected }
 
-  const saw = `${node} has the new id ${sanitizeName(id)}`
-  const passed = { well: true, saw, wanted, newId: { node, id } }
+  const observed = `${node} has the new id ${sanitizeName(id)}`
+  const passed = { passed: true, observed, expected, newId: { node, id } }
   if (!before) return passed
   const after = (await fetchAgentResources(ctx)).get(id) ?? noResources
   const lost = before.reserved.filter(name => !after.reserved.includes(name))
-  if (lost.length === 0) return { ...passed, warning: `${saw}, since ${describeChange(before, after)}` }
-  const remedy = suggest`put its work directory back, and restart it; or go on without them:  ${gateOverrideCommandTemplate}`
-  return { ...passed, well: false, saw: `${saw}, and lacks ${formatShortList(lost)}`, remedy, ...atThisGate(lost) }
+  if (lost.length === 0) return { ...passed, warning: `${observed}, since ${describeChange(before, after)}` }
+  const suggestion = suggest`put its work directory back, and restart it; or go on without them:  ${gateOverrideCommandTemplate}`
+  return {
+    ...passed,
+    passed: false,
+    observed: `${observed}, and lacks ${formatShortList(lost)}`,
+    suggestion,
+    ...atThisGate(lost),
+  }
 }

@@ -54,7 +54,7 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
   if (command) await readInstallSecrets(ctx.file)
 
   const chosenNodes = (await resolveNodeSelection(ctx, flags)).toSorted(compareNamesNaturally)
-  const inactiveAgents = (flags.agents ? await discoverAgents(ctx) : []).filter(({ standing }) => standing !== 'active')
+  const inactiveAgents = (flags.agents ? await discoverAgents(ctx) : []).filter(({ state }) => state !== 'active')
   const bootFactsPerNode = await mapParallel(chosenNodes, maxParallelNodes, async node => {
     try {
       return { node, ...(await fetchBootFacts(ctx, node)) }

@@ -44,11 +44,18 @@ export async function findMachineDifferences(
 }
 
 export const sameMachineCheck: GateCheck<'same-machine'> = async ({ node }, ctx, _signal, _isRetry, run) => {
-  const wanted = 'the mounts, services and ports that it needs'
+  const expected = 'the mounts, services and ports that it needs'
   const differences = await findMachineDifferences(ctx, node, run?.run)
-  if (!differences) return { well: true, saw: 'not compared: it was not rebooted, or not asked before', wanted }
+  if (!differences)
+    return { passed: true, observed: 'not compared: it was not rebooted, or not asked before', expected }
   const losses = differences.flatMap(({ text, matters }) => (matters ? text : []))
-  if (losses.length === 0) return { well: true, saw: wanted, wanted }
-  const remedy = suggest`bring that back on ${node}, also for the next boot, and restart what uses it; or accept it:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `after its boot, ${formatShortList(losses, '; ')}`, wanted, remedy, ...atThisGate(losses) }
+  if (losses.length === 0) return { passed: true, observed: expected, expected }
+  const suggestion = suggest`bring that back on ${node}, also for the next boot, and restart what uses it; or accept it:  ${gateOverrideCommandTemplate}`
+  return {
+    passed: false,
+    observed: `after its boot, ${formatShortList(losses, '; ')}`,
+    expected,
+    suggestion,
+    ...atThisGate(losses),
+  }
 }

@@ -12,7 +12,7 @@ import { addNotes, changeNote } from '../../plan/notes.ts'
 import { listActions } from '../../plan/types.ts'
 
 const listFileEdits = (plan: DcosPlan): readonly ActionOf<'edit-cluster-file'>[] =>
-  listActions(plan).filter(action => action.do === 'edit-cluster-file')
+  listActions(plan).filter(action => action.type === 'edit-cluster-file')
 
 /** Makes the members whose entries the plan changes reachable, however far it has come. */
 export function addChangingMembers(ctx: ClusterContext, plan: DcosPlan): void {

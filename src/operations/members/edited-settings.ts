@@ -186,9 +186,9 @@ export async function assertEditsAreSafeToResume(
   // The step that stops a member follows directly on this gate.
   const restarts = parts.flatMap((part, index): MemberChanges | [] => {
     const next = parts[index + 1]
-    if (part.kind !== 'gate' || part.check.ask !== 'member-can-stop' || next?.kind !== 'step') return []
+    if (part.kind !== 'gate' || part.check.type !== 'member-can-stop' || next?.kind !== 'step') return []
     if (stepStates.get(next.id)?.is === 'finished') return []
-    return { node: part.check.node, changes: next.action.do === 'configure-member' ? next.action.changes : [] }
+    return { node: part.check.node, changes: next.action.type === 'configure-member' ? next.action.changes : [] }
   })
   const nodes = restarts.map(({ node }) => node)
   if (nodes.length > 0) await assertEditsAreSafe(ctx, nodes, restarts)

@@ -42,7 +42,7 @@ import { findVersionStepNeeds } from './version-steps.ts'
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, mayBeDown }, ctx) => {
   const memberNames = listMasterNames(ctx)
   const peerNames = memberNames.filter(candidate => candidate !== node)
-  const wanted = 'all others in sync, and a quorum of them'
+  const expected = 'all others in sync, and a quorum of them'
   const wasDown = mayBeDown === true && (await isMemberDown(ctx, node))
   const [memberStatuses, runningStepsVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, memberNames),
@@ -50,18 +50,18 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   ])
   if (runningStepsVerdict) return runningStepsVerdict
   const isOut = memberStatuses.some(({ name, state }) => name === node && state === 'out')
-  if (wasDown && isOut) return { well: true, saw: `${node} does not serve anyway`, wanted }
+  if (wasDown && isOut) return { passed: true, observed: `${node} does not serve anyway`, expected }
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
-    const saw = `without ${node}, there is no quorum`
-    if (!isOutageAccepted) return { well: false, saw, wanted }
+    const observed = `without ${node}, there is no quorum`
+    if (!isOutageAccepted) return { passed: false, observed, expected }
     // The others can't serve before it is back.
-    if (isOut) return { well: true, saw, wanted }
+    if (isOut) return { passed: true, observed, expected }
   }
   const quorumProblem = findQuorumProblemWithout(node, memberStatuses)
   const otherMemberStatuses = memberStatuses.filter(({ name }) => name !== node)
-  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMemberStatuses)
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expected, otherMemberStatuses)
   const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
-  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { well: true, saw: observedText, wanted })
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { passed: true, observed: observedText, expected })
 }
 
 const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
@@ -69,8 +69,8 @@ const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly
 
 export function explainProblem(
   ctx: ClusterContext,
-  saw: string,
-  wanted: string,
+  observed: string,
+  expected: string,
   memberStatuses: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
   const listNamesInState = (...wantedStates: readonly string[]) =>
@@ -78,8 +78,19 @@ export function explainProblem(
   const downNames = listNamesInState('out', 'behind')
   const unknown = listNamesInState('unknown')
   if (downNames.length === 0 && unknown.length > 0)
-    return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
-  return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}` }
+    return {
+      passed: false,
+      unknown: true,
+      observed,
+      expected,
+      suggestion: `bring ${unknown.join(' and ')} back, or within reach`,
+    }
+  return {
+    passed: false,
+    observed,
+    expected,
+    suggestion: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}`,
+  }
 }
 
 export const membersServeCheck: GateCheck<'members-serve'> = async (
@@ -93,7 +104,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   const mayServeUnseen =
     unknownNames.some(name => memberNames.includes(name)) || containsQuorum(listZookeeperVoters(ctx), unknownNames)
   if (unlessNoneServes && isNoneSeenServing && !mayServeUnseen)
-    return { well: true, saw: 'no member serves yet', wanted: expectedText }
+    return { passed: true, observed: 'no member serves yet', expected: expectedText }
   const checkedMembers = allMemberStatuses.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
   const quorumProblem = findQuorumProblem(checkedMembers)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expectedText, checkedMembers)
@@ -103,9 +114,11 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
     state => version !== undefined && state.version !== version && !(state.takesNoClients && memberNames.length > 1),
   )
   if (offVersionMembers.length > 0) {
-    const saw = offVersionMembers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
+    const observed = offVersionMembers
+      .map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`)
+      .join('; ')
     // The step that should have brought the version is finished, so no resume repeats it.
-    return { well: false, saw, wanted: expectedText, remedy: afterAbandoningRun('repeat its command') }
+    return { passed: false, observed, expected: expectedText, suggestion: afterAbandoningRun('repeat its command') }
   }
   // The gate of one member is asked every second.
   const compare = memberNames.length > 1 ? compareMemberCountsAndDigests : compareMemberZnodeCounts
@@ -114,15 +127,19 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   if (hasDivergedMembers(znodeComparison) && possiblyDivergedNames.some(name => memberNames.includes(name))) {
     const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
     return {
-      well: false,
-      saw: formatDisagreement(znodeComparison),
-      wanted: expectedText,
-      remedy: suggestion,
+      passed: false,
+      observed: formatDisagreement(znodeComparison),
+      expected: expectedText,
+      suggestion,
       ...atThisGate(nameDisagreement(znodeComparison)),
     }
   }
   await rereadOutdatedSetups(ctx, listServing(allMemberStatuses))
-  return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted: expectedText }
+  return {
+    passed: true,
+    observed: states.map(({ name, mode }) => `${name} ${mode}`).join(', '),
+    expected: expectedText,
+  }
 }
 
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {
@@ -136,9 +153,9 @@ export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({
   )
   const allProblemsText = problemLists.flat().join('; ')
   return {
-    well: allProblemsText === '',
-    saw: allProblemsText || `${members.length} of ${members.length} members`,
-    wanted: `members that are ready for ${to}`,
+    passed: allProblemsText === '',
+    observed: allProblemsText || `${members.length} of ${members.length} members`,
+    expected: `members that are ready for ${to}`,
   }
 }
 
@@ -182,11 +199,19 @@ export function listKeptPaths(ctx: ClusterContext, node: NodeName): readonly str
 
 export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({ node }, ctx) => {
   const { snapshotBytes } = await measureMemberDiskAndClock(await ctx.hosts.host(node), getEnsembleMember(ctx, node))
-  return { well: snapshotBytes > 0, saw: snapshotBytes > 0 ? `${snapshotBytes} bytes` : 'none', wanted: 'a snapshot' }
+  return {
+    passed: snapshotBytes > 0,
+    observed: snapshotBytes > 0 ? `${snapshotBytes} bytes` : 'none',
+    expected: 'a snapshot',
+  }
 }
 
 export const versionReadsDataCheck: GateCheck<'version-reads-data'> = async ({ node, version }, ctx) => {
   const unreadableDataProblem = await findDataThatVersionCannotRead(ctx, node, version)
   const expectedText = `only files that ${version} reads`
-  return { well: unreadableDataProblem === undefined, saw: unreadableDataProblem ?? expectedText, wanted: expectedText }
+  return {
+    passed: unreadableDataProblem === undefined,
+    observed: unreadableDataProblem ?? expectedText,
+    expected: expectedText,
+  }
 }

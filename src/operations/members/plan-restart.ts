@@ -103,7 +103,7 @@ export async function assessInstallCommand(
     }),
   )
   const risks = loose
-    ? [{ name: anonymousVolumesRisk, extent: loose.nodes, description: loose.message, ways: [loose.remedy] }]
+    ? [{ name: anonymousVolumesRisk, extent: loose.nodes, description: loose.message, ways: [loose.suggestion] }]
     : []
   const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
   const dependentUnits = [...new Set(allServerTraits.flatMap(traits => Object.keys(traits?.dependents ?? {})))]

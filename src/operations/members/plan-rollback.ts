@@ -35,12 +35,12 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
   )
   return memberLanes.flatMap(({ node, parts }) => {
     const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
-    const addedSettingLines = begun.flatMap(({ action }) => (action.do === 'add-settings' ? action.lines : []))
+    const addedSettingLines = begun.flatMap(({ action }) => (action.type === 'add-settings' ? action.lines : []))
     const [switched] = begun.flatMap(({ id, action }) =>
-      action.do === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
+      action.type === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
     )
     const [planned] = parts.flatMap(lanePart =>
-      lanePart.kind === 'step' && lanePart.action.do === 'switch-programs' ? [lanePart.action.programs] : [],
+      lanePart.kind === 'step' && lanePart.action.type === 'switch-programs' ? [lanePart.action.programs] : [],
     )
     return switched || addedSettingLines.length > 0 ? [{ node, lines: addedSettingLines, switched, planned }] : []
   })

@@ -30,7 +30,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
 
 export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...rest) => {
   const verdict = await compareTraits(check, ctx, ...rest)
-  if (!verdict.well) return verdict
+  if (!verdict.passed) return verdict
   const mixed = await describeMixedReleases(
     await ctx.hosts.host(check.node),
     (await inspectMemberHost(ctx, check.node)).process,
@@ -43,20 +43,22 @@ export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...r
 }
 
 const compareTraits: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
-  const wanted = 'the same options, ports, logins and log, and no other unit restarted'
+  const expected = 'the same options, ports, logins and log, and no other unit restarted'
   const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: info?.run })
-  if (!note) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
+  if (!note) return { passed: true, observed: 'not compared, since it could not be asked before', expected }
   if (typeof note === 'string') {
-    const saw = `it could not be asked before it stopped: ${note}`
+    const observed = `it could not be asked before it stopped: ${note}`
     const remedy = suggest`compare ${node} with another member yourself, and go on:  ${gateOverrideCommandTemplate}`
-    return onlyReports ? { well: true, saw, wanted } : { well: false, unknown: true, saw, wanted, remedy }
+    return onlyReports
+      ? { passed: true, observed, expected }
+      : { passed: false, unknown: true, observed, expected, suggestion: remedy }
   }
   const oldTraits = serverTraitsSchema.parse(note)
   const newTraits = await readServerTraits(ctx, node)
   const traitChanges = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
   const diffText = traitChanges.join('; ') || 'nothing has changed'
-  if (onlyReports && traitChanges.length > 0) return { well: true, saw: diffText, wanted, warning: diffText }
-  if (traitChanges.length === 0) return { well: true, saw: diffText, wanted }
+  if (onlyReports && traitChanges.length > 0) return { passed: true, observed: diffText, expected, warning: diffText }
+  if (traitChanges.length === 0) return { passed: true, observed: diffText, expected }
   const suggestion = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: diffText, wanted, remedy: suggestion, ...(newTraits && { differences: traitChanges }) }
+  return { passed: false, observed: diffText, expected, suggestion, ...(newTraits && { differences: traitChanges }) }
 }

@@ -12,18 +12,20 @@ import { atThisGate } from '../../plan/override.ts'
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
-  const [seen, wanted] = [`zxid ${formatHex(state?.zxid ?? 0n)}`, `at least ${zxid}, as before`]
-  if (state && state.zxid >= BigInt(zxid)) return { well: true, saw: seen, wanted }
+  const [seen, expected] = [`zxid ${formatHex(state?.zxid ?? 0n)}`, `at least ${zxid}, as before`]
+  if (state && state.zxid >= BigInt(zxid)) return { passed: true, observed: seen, expected }
   const { container, dataDir, dataLogDir = dataDir } = getEnsembleMember({ file: ctx.file }, node)
   const volumes = formatFullList([...new Set([dataDir, dataLogDir])])
   const putBack = container
     ? `create its container with the earlier volumes (the cluster file has ${volumes})`
     : `put its data back into ${dataDir}`
   return {
-    well: false,
-    saw: state ? `it has started without its data, at ${seen}` : 'it is stopped, as after a start without its data',
-    wanted,
+    passed: false,
+    observed: state
+      ? `it has started without its data, at ${seen}`
+      : 'it is stopped, as after a start without its data',
+    expected,
     ...(state && atThisGate([`${node} has started without its data`])),
-    remedy: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
+    suggestion: suggest`${putBack}, start it, and resume; or abandon this run, and then:  dcosctl restore latest --only zookeeper`,
   }
 }

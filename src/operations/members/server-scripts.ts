@@ -51,7 +51,7 @@ export const buildRestartScript = (server: ServerToRestart): string =>
 /** Root's alone, and gone after a reboot. */
 export const installSecretsFile = '/run/dcosctl-install-variables'
 
-type OperatorCommand = Omit<ActionOf<'run-install-command'>, 'do' | 'node'>
+type OperatorCommand = Omit<ActionOf<'run-install-command'>, 'type' | 'node'>
 
 /** Returns the variables of scripts/operator-command.sh. */
 export const getCommandVariables = ({

@@ -225,7 +225,7 @@ async function runInstallCommand(
 /** Stops the only server if it has come back with an older zxid. Returns what it has found. */
 async function stopIfEmpty(
   ctx: ClusterContext,
-  { node, zxid }: Omit<ActionOf<'stop-empty-server'>, 'do'>,
+  { node, zxid }: Omit<ActionOf<'stop-empty-server'>, 'type'>,
   { log }: StepContext,
 ): Promise<string> {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
@@ -253,7 +253,7 @@ export async function uploadToOwnFolder(
 
 /** Brings the archive to root's own folder, and unpacks it from there. */
 async function unpackArchive(
-  { node, archive, programs: programSwitch }: Omit<ActionOf<'stage-archive'>, 'do'>,
+  { node, archive, programs: programSwitch }: Omit<ActionOf<'stage-archive'>, 'type'>,
   { isRehearsal }: { readonly isRehearsal: boolean },
   ctx: ClusterContext,
   stepContext: StepContext,

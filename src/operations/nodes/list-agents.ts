@@ -37,11 +37,11 @@ export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNo
 
 async function describeRegisteredAgent(
   ctx: ClusterContext,
-  { name, address, standing, utilization }: NamedAgent,
+  { name, address, state, utilization }: NamedAgent,
 ): Promise<ListedNode> {
   // Don't log in to an inactive agent: it is often down, and the login would hang until the timeout.
-  const dcosVersion = standing === 'not active' ? null : ((await fetchNodeVersion(ctx, name)) ?? null)
-  return { name, address, role: 'agent', version: dcosVersion, state: standing, leads: [], used: utilization }
+  const dcosVersion = state === 'not active' ? null : ((await fetchNodeVersion(ctx, name)) ?? null)
+  return { name, address, role: 'agent', version: dcosVersion, state, leads: [], used: utilization }
 }
 
 const describeMissingAgent = (agentName: NodeName, address: string | null, state: ListedNode['state']): ListedNode => ({

@@ -27,7 +27,7 @@ async function listMaster(
   ])
   const zookeeperMode = settledZookeeper.status === 'fulfilled' ? settledZookeeper.value.mode : undefined
   const mesosHealth = settledMesosHealth.status === 'fulfilled' ? settledMesosHealth.value : undefined
-  const leads = listServicesLedByMaster(zookeeperMode, mesosHealth?.standing, (await marathonLeaderPromise) === address)
+  const leads = listServicesLedByMaster(zookeeperMode, mesosHealth?.state, (await marathonLeaderPromise) === address)
   const commonFields = { name, address, role: 'master', leads, used: null } as const
   if (settledNodeStatus.status === 'rejected')
     return { ...commonFields, version: null, state: 'unreachable', reason: errorMessage(settledNodeStatus.reason) }

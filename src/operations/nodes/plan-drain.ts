@@ -52,7 +52,7 @@ export async function discoverDrainOptions(
 ): Promise<DrainAgentsPlanOptions & { readonly look: FirstLook }> {
   const graceSeconds = grace === undefined ? null : parseDurationFlag('grace', grace)
   const { chosenAgents, otherAgents } = await selectDrainableAgents(ctx, names)
-  const inactiveAgent = chosenAgents.find(({ standing }) => standing === 'not active')
+  const inactiveAgent = chosenAgents.find(({ state }) => state === 'not active')
   if (inactiveAgent)
     throw refusedError(
       `${inactiveAgent.name} is not active, so Mesos can't end its tasks.`,
@@ -68,7 +68,7 @@ export async function discoverDrainOptions(
     masters: listMasterNames(ctx),
     agents: chosenAgents,
     outages,
-    hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
+    hasOthers: otherAgents.some(({ state }) => state === 'active'),
     graceSeconds,
     reason: reason ?? null,
     timeouts: getGateTimeouts(ctx.file),
@@ -81,7 +81,7 @@ export async function discoverDrainOptions(
  */
 export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly string[]): Promise<DcosPlan> {
   const { chosenAgents } = await selectDrainableAgents(ctx, agentNames)
-  const drainingAgent = chosenAgents.find(({ standing }) => standing === 'draining')
+  const drainingAgent = chosenAgents.find(({ state }) => state === 'draining')
   if (drainingAgent)
     throw refusedError(
       `${drainingAgent.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
@@ -100,7 +100,7 @@ export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly
     agentsWithoutSsh: noSshNamesPerAgent.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    agents: chosenAgents.map(({ name, id, standing }) => ({ name, id, status: standing })),
+    agents: chosenAgents.map(({ name, id, state }) => ({ name, id, status: state })),
     timeouts: getGateTimeouts(ctx.file),
   })
   return addVolumeNotes(plan, keptVolumes)

@@ -47,7 +47,7 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
   const plan = buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    goneAction: { do: 'mark-agent-gone', id, host: agentHost, mayReturn: verdict.kind === 'unclear' },
+    goneAction: { type: 'mark-agent-gone', id, host: agentHost, mayReturn: verdict.kind === 'unclear' },
     isAwaitedByMesos: agentToForget.awaitsReregistration,
     notes: [
       ...(verdict.kind === 'unclear'
@@ -77,7 +77,7 @@ async function findAgent(
 ): Promise<AgentToForget | undefined> {
   const lostAgent = lostAgents.find(agent => agent.id === agentId)
   if (lostAgent) return { ...lostAgent, description: describeUnreachableAgent(lostAgent), awaitsReregistration: false }
-  const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === agentId && agent.standing === 'not active')
+  const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === agentId && agent.state === 'not active')
   if (!listed || !isIpv4Address(listed.address)) return undefined
   const agentNodeName = getAgentName(ctx, listed)
   return {

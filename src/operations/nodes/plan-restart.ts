@@ -72,7 +72,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
   ])
   const agents = allAgents.filter(({ name }) => selectedNodes.has(name))
   const inactiveAgentNames = [...selectedNodes].filter(
-    name => !chosenMasters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
+    name => !chosenMasters.includes(name) && !agents.some(agent => agent.name === name && agent.state === 'active'),
   )
   await assertNoRejectedAgent(ctx, inactiveAgentNames)
   await assertAllRegistered(ctx, selectedNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
@@ -102,7 +102,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
 async function assertNoRejectedAgent(ctx: ClusterContext, inactiveNodes: readonly NodeName[]): Promise<void> {
   await assertNotInMaintenance(ctx, inactiveNodes)
   const [rejectedAgent] = await findRefusedAgents(ctx, inactiveNodes)
-  if (rejectedAgent) throw refusedError(`${rejectedAgent.why}.`, rejectedAgent.remedy)
+  if (rejectedAgent) throw refusedError(`${rejectedAgent.why}.`, rejectedAgent.suggestion)
 }
 
 /**

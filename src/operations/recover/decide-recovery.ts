@@ -162,7 +162,9 @@ export function chooseMasterFiles(
       )
     if (!backedUp || backedUp.files.length === 0) return []
     const onlyMissing = keepsOwnFiles(master) || recertifiedNodes.includes(node)
-    return [{ do: 'restore-master-files', node, source: backedUp.source, ...(onlyMissing && { onlyMissing }) } as const]
+    return [
+      { type: 'restore-master-files', node, source: backedUp.source, ...(onlyMissing && { onlyMissing }) } as const,
+    ]
   })
 }
 
@@ -194,7 +196,7 @@ export function buildDataSteps(
     dataChoice.origin === 'backup'
       ? undefined
       : {
-          do: 'lay-survivor-data',
+          type: 'lay-survivor-data',
           what: kind,
           masters,
           survivors: dataChoice.nodes,
@@ -211,7 +213,7 @@ export function buildDataSteps(
   return {
     data: {
       zookeeperAction: zkAction ?? {
-        do: 'lay-zookeeper-image',
+        type: 'lay-zookeeper-image',
         masters,
         source: zookeeperObject,
         at: backupZxidHex,
@@ -221,18 +223,23 @@ export function buildDataSteps(
         room: zookeeperDescription.roomKib,
         ...(edits && { edits }),
       },
-      mesosLogs: logs ?? { do: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
+      mesosLogs: logs ?? { type: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
       etcdAction:
         etcd ??
-        (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
+        (backup.etcd && {
+          type: 'lay-etcd-image',
+          masters,
+          source: backup.etcd.source,
+          room: backup.etcd.data.roomKib,
+        }),
     },
     saveActions: masters.flatMap(node => {
       const toSave = [zkAction, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
-      return toSave.length > 0 ? [{ do: 'save-master-data', node, kinds: toSave } as const] : []
+      return toSave.length > 0 ? [{ type: 'save-master-data', node, kinds: toSave } as const] : []
     }),
     startsEmpty: databasesToStartEmpty,
     zookeeperServesCheck: {
-      ask: 'restored-data-serves',
+      type: 'restored-data-serves',
       what: 'zookeeper',
       masters,
       image: zkAction?.image ?? `${zookeeperObject.sha256}@${backupZxidHex}`,

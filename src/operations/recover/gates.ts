@@ -16,16 +16,16 @@ import { listAnsweringMasters } from './old-masters.ts'
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const allAgents = (await fetchAgents(ctx)).agents
   const returnedAgentIds = new Set(
-    allAgents.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
+    allAgents.filter(agent => !isAwaitingReregistration(agent) && agent.state !== 'not active').map(({ id }) => id),
   )
   const missingAgentNames = agents.filter(({ id }) => !returnedAgentIds.has(id)).map(({ node }) => node)
   const expectedText = `${formatCount(agents.length, 'agent')} with the old ids`
-  if (missingAgentNames[0] === undefined) return { well: true, saw: expectedText, wanted: expectedText }
+  if (missingAgentNames[0] === undefined) return { passed: true, observed: expectedText, expected: expectedText }
   return {
-    well: false,
-    saw: `not back: ${formatShortList(missingAgentNames)}`,
-    wanted: expectedText,
-    remedy: suggestUnitRestart(missingAgentNames[0], 'agent'),
+    passed: false,
+    observed: `not back: ${formatShortList(missingAgentNames)}`,
+    expected: expectedText,
+    suggestion: suggestUnitRestart(missingAgentNames[0], 'agent'),
     ...atThisGate(missingAgentNames.map(node => `${node} is not back`)),
   }
 }
@@ -35,13 +35,13 @@ export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async 
   const liveTasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
   const unknownTaskIds = liveTasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const expected = 'only tasks that the recovered data knows'
-  if (unknownTaskIds.length === 0) return { well: true, saw: `it knows all ${liveTasks.length}`, wanted: expected }
+  if (unknownTaskIds.length === 0) return { passed: true, observed: `it knows all ${liveTasks.length}`, expected }
   const suggestion = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
   return {
-    well: false,
-    saw: `it would end ${formatShortList(unknownTaskIds)}`,
-    wanted: expected,
-    remedy: suggestion,
+    passed: false,
+    observed: `it would end ${formatShortList(unknownTaskIds)}`,
+    expected,
+    suggestion,
     ...atThisGate(unknownTaskIds.map(id => `the end of task ${id}`)),
   }
 }
@@ -68,21 +68,30 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     otherMarathons.length > 0 && `Mesos has another Marathon: ${formatShortList(otherMarathons.map(({ id }) => id))}`,
     runningCount < expectedTaskCount && `${runningCount} of ${expectedTaskCount} tasks run`,
   )
-  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedTaskCount, 'task')}`
+  const expected = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedTaskCount, 'task')}`
   if (problems.length === 0)
-    return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`, wanted }
+    return {
+      passed: true,
+      observed: `${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`,
+      expected,
+    }
   return {
-    well: false,
-    saw: problems.join('; '),
-    wanted,
-    remedy: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
+    passed: false,
+    observed: problems.join('; '),
+    expected,
+    suggestion: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
   }
 }
 
 export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
   const liveAddresses = await listAnsweringMasters(ctx, addresses)
   const expectedText = `no master at ${formatFullList(addresses)}`
-  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted: expectedText }
+  if (liveAddresses.length === 0) return { passed: true, observed: 'none answers', expected: expectedText }
   const observedText = `a master answers at ${formatFullList(liveAddresses)}`
-  return { well: false, saw: observedText, wanted: expectedText, remedy: 'shut that machine down for good' }
+  return {
+    passed: false,
+    observed: observedText,
+    expected: expectedText,
+    suggestion: 'shut that machine down for good',
+  }
 }

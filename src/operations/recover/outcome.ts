@@ -23,7 +23,7 @@ export const listAgentsInRecovery = ({
     .flatMap(({ parts }) => parts)
     .flatMap(stagePart => (stagePart.kind === 'rolling' ? stagePart.lanes.flatMap(({ parts }) => parts) : []))
     .flatMap(lanePart => (lanePart.kind === 'step' ? [lanePart.action] : []))
-    .filter(action => action.do === 'reset-cluster-id' || action.do === 'write-master-list')
+    .filter(action => action.type === 'reset-cluster-id' || action.type === 'write-master-list')
 
 /** Returns the agents whose step in a recovery has failed. Only masters have a lane in its first stage. */
 export function listFailedAgentsOfRecovery({ plan, rollings }: RunState): readonly NodeName[] {
@@ -48,7 +48,7 @@ export function describeHeldServices({ plan, rollings: rollingStates }: RunState
   const isRollingDone = (rollingId: string) => listLanes(rollingId).length > 0 && listLanes(rollingId).every(isLaneDone)
   const held = listTopLevelParts(plan as DcosPlan)
     .flatMap(part => (part.kind === 'rolling' && !isRollingDone(part.id) ? flattenPart(part) : []))
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'release-services' ? part.action.services : []))
+    .flatMap(part => (part.kind === 'step' && part.action.type === 'release-services' ? part.action.services : []))
   if (held.length === 0 || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
   if (held.every(service => service === 'adminRouter'))
     return 'Marathon runs your apps again. Admin Router stays stopped on the masters until the users are back.'
@@ -61,7 +61,7 @@ export function describeHeldServices({ plan, rollings: rollingStates }: RunState
 /** Returns the way past users that a recovery can't load. Without one, it could never finish. */
 export const suggestGoingOnWithoutUsers = ({ plan }: RunState, failedPart: PartId): readonly Suggestion[] =>
   getRunbookTraits(plan).holdsServices &&
-  listTopLevelSteps(plan).some(({ id, action }) => id === failedPart && action.do === 'restore-iam')
+  listTopLevelSteps(plan).some(({ id, action }) => id === failedPart && action.type === 'restore-iam')
     ? [
         suggest`or go on without the users; the first to log in then becomes administrator:  dcosctl run resolve ${failedPart} --as done --reason '…'`,
       ]

@@ -190,26 +190,28 @@ export async function planRecovery(
     accepted: [...acceptances, ...(appAssessment?.accepted ?? [])],
     version,
     packages: packagesDigest,
-    holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
+    holds: masters.map(({ node, status }) => ({ type: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
     restoreFileActions,
     installActions: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installActions'] => {
       if (!installScript || !nodesToInstall.includes(node)) return []
       const { url, sha256 } = installScript
-      return [{ do: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true }]
+      return [
+        { type: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true },
+      ]
     }),
     ...buildDataSteps(facts, dataSources, keepsIam, appAssessment?.edits),
     formerAddresses: oldAddresses,
-    masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
+    masterLists: needsNewList ? reached.map(({ node, address }) => ({ type: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
-    idResets: acceptsOtherId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
+    idResets: acceptsOtherId ? reached.map(({ node, address }) => ({ type: 'reset-cluster-id', node, address })) : [],
     agents: agents.flatMap(({ node: agentName, address: agentAddress, mesos }) =>
       'id' in mesos && mesos.id !== undefined ? [{ node: agentName, address: agentAddress, id: mesos.id }] : [],
     ),
     mayEndTasks,
     volumes,
     marathonCheck: {
-      ask: 'marathon-recovered',
+      type: 'marathon-recovered',
       frameworkId: recoveredZk.marathonFrameworkId ?? null,
       instances: taskVerdict.keptInstanceCount,
     },
@@ -300,7 +302,7 @@ const iamTimeoutMs = 20_000
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
   const iamCheckResults = await Promise.allSettled(
-    masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
+    masters.map(({ node }) => iamAnswersCheck({ type: 'iam-answers', node }, ctx, signal)),
   )
-  return iamCheckResults.some(iamCheckResult => iamCheckResult.status === 'fulfilled' && iamCheckResult.value.well)
+  return iamCheckResults.some(iamCheckResult => iamCheckResult.status === 'fulfilled' && iamCheckResult.value.passed)
 }

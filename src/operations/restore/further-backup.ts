@@ -57,7 +57,7 @@ async function readBackupZxid(ctx: ClusterContext, storeAddress: string, backup:
 /** Returns what the report of a run says about its further backups. */
 export function describeFurtherBackups(state: RunState): readonly Suggestion[] {
   const first = findBackupBeforeRestore(state)
-  const restoreStep = listSteps(state.plan).find(({ action }) => action.do === 'restore-subtree')
+  const restoreStep = listSteps(state.plan).find(({ action }) => action.type === 'restore-subtree')
   if (!first?.back || !restoreStep) return []
 
   return parseNames(state.names.get(restoreStep.id)).map(

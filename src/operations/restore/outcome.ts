@@ -36,7 +36,7 @@ export function describeSavedIamDatabase({ plan, steps: stepStates, run: runName
   const savedDumpNotes: string[] = []
   visitPlan(plan, {
     step({ id, action }) {
-      if (action.do !== 'save-iam' || !('node' in action) || stepStates.get(id)?.is !== 'finished') return
+      if (action.type !== 'save-iam' || !('node' in action) || stepStates.get(id)?.is !== 'finished') return
       savedDumpNotes.push(
         `The previous IAM database is in ${getSavedIamDumpPath(runName)} on ${action.node}. It holds password hashes and the key that signs login tokens, so delete it when you are done.`,
       )
@@ -60,5 +60,5 @@ export function servicesDownError({ run, gates }: RunState): DcosctlError | unde
 export const listDeactivatedForVolumes = ({ plan, steps }: RunState): VolumeGuard['deactivate'] =>
   listTopLevelSteps(plan).flatMap(({ id, action }) => {
     const parsed = 'keepsVolumes' in action && steps.get(id)?.is !== 'not-started' && actionSchema.parse(action)
-    return parsed && parsed.do === 'deactivate-agent' ? { node: parsed.node, id: parsed.id } : []
+    return parsed && parsed.type === 'deactivate-agent' ? { node: parsed.node, id: parsed.id } : []
   })

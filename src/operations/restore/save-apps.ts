@@ -35,7 +35,7 @@ export async function withDeletedAppsSaved(ctx: ClusterContext, plan: DcosPlan):
 
   const store = (await ignoreMissing(ctx.store(), error => error instanceof DcosctlError))?.where ?? null
   const save = step('take', `Save the definitions of the apps to ${store ?? "the run's folder"}`, {
-    do: 'save-apps',
+    type: 'save-apps',
     ids,
     store,
     encryption: ctx.file.encryption ?? 'none',
@@ -57,7 +57,7 @@ function findCommonGroup(ids: readonly string[]): string {
 const toScope = ({ ids }: SaveApps): string => `marathon:${findCommonGroup(ids)}`.replace(/:\/$/, '')
 
 const toBackup = (action: SaveApps, store: string): ActionOf<'back-up-before-restore'> => ({
-  do: 'back-up-before-restore',
+  type: 'back-up-before-restore',
   store,
   encryption: action.encryption,
   back: { only: toScope(action) },
@@ -97,7 +97,7 @@ async function saveInRunFolder({ ids }: SaveApps, ctx: ClusterContext, stepConte
   return `saved in ${folder}`
 }
 
-const isSaveApps = (action: ActionData): action is SaveApps => action.do === 'save-apps'
+const isSaveApps = (action: ActionData): action is SaveApps => action.type === 'save-apps'
 
 export function findSaveApps(plan: Plan): { readonly id: string; readonly action: SaveApps } | undefined {
   return listTopLevelSteps(plan).flatMap(({ id, action }) => (isSaveApps(action) ? { id, action } : []))[0]

@@ -65,7 +65,7 @@ export async function withBackupFirst(
   if (store === undefined)
     return addNotes(plan, [noteNoWayBack('The cluster file names no store, so the present data is not backed up.')])
   const backUp = step('take', `Back up the present data to ${store}`, {
-    do: 'back-up-before-restore',
+    type: 'back-up-before-restore',
     store,
     encryption: ctx.file.encryption ?? 'none',
     ...(back && { back }),
@@ -101,7 +101,7 @@ const doesZookeeperAnswer = (ctx: ClusterContext): Promise<boolean> =>
     () => false,
   )
 
-const isBackUpFirst = (action: ActionData): action is BackUpFirst => action.do === 'back-up-before-restore'
+const isBackUpFirst = (action: ActionData): action is BackUpFirst => action.type === 'back-up-before-restore'
 
 export function findBackupFirst(plan: Plan) {
   const [found] = listTopLevelSteps(plan).flatMap(({ action, ...part }) =>
@@ -183,7 +183,7 @@ const toTakeBackup = (
   way: 'files' | 'api',
   objects: readonly PlannedBackupObject[],
 ): ActionOf<'take-backup'> => ({
-  do: 'take-backup',
+  type: 'take-backup',
   store: action.store,
   encryption: action.encryption,
   way,

@@ -75,7 +75,7 @@ export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
   },
 }
 
-const isCopy = (action: ActionData): action is ActionOf<'copy-backup'> => action.do === 'copy-backup'
+const isCopy = (action: ActionData): action is ActionOf<'copy-backup'> => action.type === 'copy-backup'
 
 /** Returns a context for the planned store, then one for each store that the plan copies this backup to. */
 function listTargetStores(
@@ -148,7 +148,7 @@ async function findBackupInStores(storeCtxs: readonly ClusterContext[], name: st
  */
 async function planFreshBackup(ctx: ClusterContext, { store, encryption }: ActionOf<'take-second-backup'>) {
   const backupPlan = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
-  const backupAction = listActions(backupPlan).find(candidate => candidate.do === 'take-backup')
+  const backupAction = listActions(backupPlan).find(candidate => candidate.type === 'take-backup')
   if (!backupAction) throw new OperationError('the plan of a backup has no step that takes it')
   return backupAction
 }

@@ -14,7 +14,7 @@ export async function addFinalBackup(ctx: ClusterContext, plan: DcosPlan): Promi
   if (!store) return plan
 
   const encryption = ctx.file.encryption ?? 'none'
-  const action = { do: 'take-second-backup', store: store.where, encryption, isFinal: true } as const
+  const action = { type: 'take-second-backup', store: store.where, encryption, isFinal: true } as const
   const backupStage = stage(finalBackupStageId, 'Take a backup that knows the new tasks', [
     optionalStep(step('take', `Back up to ${store.where}`, action)),
     ...copyBackupSteps(listCopyStoreNames(ctx), { takenBy: `${finalBackupStageId}/take` }),
@@ -29,7 +29,7 @@ function insertBeforeLastChecks(stages: Stages, backupStage: Stages[number]): St
   const last = stages.at(-1)
   if (!last) return [backupStage]
 
-  const workCount = last.parts.findLastIndex(part => part.kind === 'gate' && part.check.ask === 'tasks-return') + 1
+  const workCount = last.parts.findLastIndex(part => part.kind === 'gate' && part.check.type === 'tasks-return') + 1
   if (workCount === 0) return stages.toSpliced(-1, 0, backupStage)
   const work = { ...last, parts: last.parts.slice(0, workCount) }
   const checks = { id: 'last-checks', title: 'Check the cluster', parts: last.parts.slice(workCount) }

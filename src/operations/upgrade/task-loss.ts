@@ -33,7 +33,7 @@ export interface TaskLossFlags extends ConsentFlags {
 }
 
 interface Restarts {
-  readonly stopped: readonly Pick<AgentFacts, 'name' | 'id' | 'standing'>[]
+  readonly stopped: readonly Pick<AgentFacts, 'name' | 'id' | 'state'>[]
   readonly reinstalls: boolean
   /** It hangs, so its services can't count on it anyway. */
   readonly isHung?: true
@@ -57,17 +57,21 @@ export async function planTaskLoss(
     ({ agentId }) => agentId,
   )
   const unasked: NodeName[] = []
-  const endingTasksPerAgent = await mapParallel(agentsToStop, maxParallelNodes, async ({ name, id, standing }) => {
-    // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
-    const agentTasks = (runningTasksByAgent.get(id) ?? []).filter(
-      ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
-    )
-    if (standing === 'not active') return []
-    return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => {
-      unasked.push(name)
-      return listEndingTasks(name, agentTasks, undefined)
-    })
-  })
+  const endingTasksPerAgent = await mapParallel(
+    agentsToStop,
+    maxParallelNodes,
+    async ({ name, id, state: standing }) => {
+      // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
+      const agentTasks = (runningTasksByAgent.get(id) ?? []).filter(
+        ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
+      )
+      if (standing === 'not active') return []
+      return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => {
+        unasked.push(name)
+        return listEndingTasks(name, agentTasks, undefined)
+      })
+    },
+  )
   const ending = endingTasksPerAgent.flat()
   const idsByAgent = new Map([...runningTasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : acceptAll(ending, flags)
@@ -132,7 +136,7 @@ function readAcceptance(savedPlan: DcosPlan): TaskAcceptance {
     .filter(({ what }) => what === taskLossRisk || what === laterTaskLossRisk)
     .map(risk => ({ losses: [], ...risk }))
   const restarts = (risks.length > 0 ? listChecks(savedPlan) : []).flatMap(check =>
-    check.ask === 'may-go-down' && check.restart ? { node: check.node, ...check.restart } : [],
+    check.type === 'may-go-down' && check.restart ? { node: check.node, ...check.restart } : [],
   )
   return {
     risks,

@@ -186,8 +186,8 @@ export const backupActionSchemas = [
     store: singleLineSchema,
     backup: singleLineSchema,
     rules: retention,
-    because: z.string(),
-  }).withTraits({ describe: action => [action.because] }),
+    reason: z.string(),
+  }).withTraits({ describe: action => [action.reason] }),
   declareAction('sign-backup', { ...namedBackup }),
   /** Removes a backup regardless of the retention rules, unless that now has more `impact`. */
   declareAction('remove-named-backup', {

@@ -18,7 +18,7 @@ export interface ActionTraits<Fields> {
 
 /** The code of `some-name` is the export `someNameHandler` of a file in `runs/action-files.ts`. */
 export function declareAction<Name extends string, Fields extends z.ZodRawShape>(name: Name, fields: Fields) {
-  const schema = z.strictObject({ do: z.literal(name), ...fields })
+  const schema = z.strictObject({ type: z.literal(name), ...fields })
   const withTraits = (traits: ActionTraits<Immutable<z.infer<z.ZodObject<Fields>>>>) =>
     Object.assign(schema, { traits })
   return Object.assign(withTraits({}), { withTraits })

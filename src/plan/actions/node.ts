@@ -37,7 +37,7 @@ export const deletableDiskItemSchema = z.strictObject({
   identity: diskPathOrDockerIdSchema,
   bytes: count,
   /** A display name, if it differs from `name`. */
-  says: singleLineSchema.exactOptional(),
+  message: singleLineSchema.exactOptional(),
 })
 export type DeletableDiskItem = Immutable<z.infer<typeof deletableDiskItemSchema>>
 
@@ -70,9 +70,9 @@ function describeItems({
   items,
 }: {
   readonly node: string
-  readonly items: readonly { readonly name: string; readonly bytes: number; readonly says?: string | undefined }[]
+  readonly items: readonly { readonly name: string; readonly bytes: number; readonly message?: string | undefined }[]
 }): string {
-  const labelsBiggestFirst = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
+  const labelsBiggestFirst = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, message = name }) => message)
   const totalMib = Math.ceil(items.reduce((totalBytes, { bytes }) => totalBytes + bytes, 0) / 2 ** 20)
   return `${node}: ${items.length}, ${totalMib} MiB: ${formatShortList(labelsBiggestFirst, ', ', 3)}`
 }

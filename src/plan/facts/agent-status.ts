@@ -10,11 +10,10 @@ import type { NodeName } from '../types.ts'
 export type AgentStatus = 'active' | 'not active' | 'draining' | 'drained' | 'deactivated'
 
 interface Standing {
-  readonly standing: AgentStatus
+  readonly state: AgentStatus
 }
 
-export const isAgentDeactivated = ({ standing }: Standing): boolean =>
-  standing !== 'active' && standing !== 'not active'
+export const isAgentDeactivated = ({ state }: Standing): boolean => state !== 'active' && state !== 'not active'
 
 /** Returns text like `a3 drained since 2026-11-20T02:11Z, a7 deactivated`, or an empty string if there are none. */
 export const describeDeactivatedAgents = (
@@ -23,7 +22,7 @@ export const describeDeactivatedAgents = (
   formatShortList(
     allAgents
       .filter(isAgentDeactivated)
-      .map(({ name, standing, since }) => `${name} ${standing}${since ? ` since ${formatUtcMinute(since)}` : ''}`),
+      .map(({ name, state, since }) => `${name} ${state}${since ? ` since ${formatUtcMinute(since)}` : ''}`),
   )
 
 /** Returns a text on the agents that are in maintenance, or an empty string if there are none. */

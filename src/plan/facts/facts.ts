@@ -23,7 +23,7 @@ export interface MasterFacts extends NodeFacts {
 export interface AgentFacts extends NodeFacts {
   readonly address: string
   readonly id: string
-  readonly standing: AgentStatus
+  readonly state: AgentStatus
 }
 
 /** Parts of DC/OS that a cluster may lack. */

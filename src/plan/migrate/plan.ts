@@ -4,6 +4,7 @@ import { isObject } from '../../base/same-json.ts'
 import { sanitizeServiceName } from '../values.ts'
 import { addOmissionKinds } from './omissions.ts'
 import { parseSuggestionText } from './suggestion.ts'
+import { renameOldFields, renameOldFieldsAt } from './words.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -67,13 +68,13 @@ function mergeNotes(plan: Fields): unknown {
 /** To rename a check or one of its fields, add a row. */
 const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fields>([
   // Up to 0.9.0, each command had gates of its own before and after an agent's tasks ended.
-  ['apps-no-worse', ({ node }, id) => ({ ask: id.startsWith('after/') ? 'tasks-return' : 'may-go-down', node })],
-  ['tasks-survive', ({ ask: _, node, ...restart }) => ({ ask: 'may-go-down', node, restart })],
+  ['apps-no-worse', ({ node }, id) => ({ type: id.startsWith('after/') ? 'tasks-return' : 'may-go-down', node })],
+  ['tasks-survive', ({ type: _, node, ...restart }) => ({ type: 'may-go-down', node, restart })],
   [
     'can-lose-tasks',
     ({ node, id, accepted, staysDrained, isActivated }) =>
       withoutUndefined({
-        ask: 'may-go-down',
+        type: 'may-go-down',
         node,
         id,
         endsAll: true,
@@ -84,7 +85,7 @@ const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fiel
   ],
   ['can-drain', migrateCanDrain],
   ['as-before', migrateAsBefore],
-  ['apps-spread', () => ({ ask: 'apps-settled', apps: [], pods: [] })],
+  ['apps-spread', () => ({ type: 'apps-settled', apps: [], pods: [] })],
   ['member-can-stop', ({ ifDown, ...check }) => (ifDown === undefined ? check : { ...check, mayBeDown: true })],
 ])
 
@@ -97,24 +98,38 @@ const agentsSchema = z.array(z.object({ node: z.string() }))
 function migrateCanDrain({ countsTasks, ...check }: Fields): Fields {
   const [agent] = agentsSchema.safeParse(check.agents).data ?? []
   return countsTasks && agent
-    ? { ask: 'may-go-down', node: agent.node, endsAll: true, restartsSingleApps: true }
+    ? { type: 'may-go-down', node: agent.node, endsAll: true, restartsSingleApps: true }
     : check
 }
 
 function migrateAsBefore({ followsScaling, ...check }: Fields, gateId: string): Fields {
   const [agent] = z.object({ agents: agentsSchema }).safeParse(check.baseline).data?.agents ?? []
   const isOfOneTurn = followsScaling || gateId.endsWith('/apps-elsewhere')
-  return isOfOneTurn && agent ? { ask: 'tasks-return', node: agent.node } : check
+  return isOfOneTurn && agent ? { type: 'tasks-return', node: agent.node } : check
 }
 
-const keysWithParts = ['parts', 'lanes', 'soakGate'] as const
+function migrateAction(stored: Fields): unknown {
+  const action = renameOldFields(stored)
+  if (action.type === 'take-backup') return addOmissionKinds(action)
+  if (action.type === 'free-disk') return renameOldFieldsAt(action, ['nodes', 'items'])
+  return action
+}
+
+function migrateCheck(stored: Fields, gateId: string): unknown {
+  const check = renameOldFields(stored)
+  return checkMigrations.get(check.type)?.(check, gateId) ?? check
+}
+
+const keysWithParts = ['parts', 'lanes', 'soakGate', 'open', 'close'] as const
 
 function migrateParts(part: unknown): unknown {
   if (Array.isArray(part)) return part.map(migrateParts)
   if (!isObject(part)) return part
+
   const { check, action } = part
-  if (isObject(action)) return action.do === 'take-backup' ? { ...part, action: addOmissionKinds(action) } : part
-  if (isObject(check)) return { ...part, check: checkMigrations.get(check.ask)?.(check, String(part.id)) ?? check }
+  if (isObject(action)) return { ...part, action: migrateAction(action) }
+  if (isObject(check)) return { ...part, check: migrateCheck(check, String(part.id)) }
+
   const inner = keysWithParts.filter(key => key in part).map(key => [key, migrateParts(part[key])])
   return { ...part, ...Object.fromEntries(inner) }
 }

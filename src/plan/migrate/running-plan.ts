@@ -25,7 +25,7 @@ export function addWatchedApps(plan: Plan): Plan {
   return { ...plan, watched: { apps, frameworks: {}, ignoredGroups: [] } }
 }
 
-const stoppingActions: ReadonlySet<string> = new Set<Action['do']>([
+const stoppingActions: ReadonlySet<string> = new Set<Action['type']>([
   'upgrade-node',
   'restart-node',
   'run-command',
@@ -37,8 +37,9 @@ export const isRolloutGateId = (partId: string): boolean => /(still-healthy|heal
 
 /** Only rollouts of DC/OS have this gate. Its time limit is that of a master or an agent, whichever it is about. */
 const findNodeTiming = (parts: readonly PlanPart[]): GateTiming | undefined =>
-  parts.flatMap(flattenPart).findLast((part): part is Gate => part.kind === 'gate' && part.check.ask === 'node-is-well')
-    ?.patience
+  parts
+    .flatMap(flattenPart)
+    .findLast((part): part is Gate => part.kind === 'gate' && part.check.type === 'node-is-well')?.patience
 
 /** Gives a run from before 0.8.0 the gates before each stop, for the soak, and at the end. Any other stays as it is. */
 export function addRolloutGates(plan: Plan): Plan {
@@ -60,7 +61,7 @@ function guardLanes(rolling: RollingPart, isRepair: true | undefined): RollingPa
   const timing = findNodeTiming([{ ...rolling, lanes: rolling.lanes.slice(0, 1) }])
   if (!timing) return rolling
   const lanes = rolling.lanes.map(({ node, parts }) => {
-    const [firstStop] = parts.filter(part => part.kind === 'step' && stoppingActions.has(part.action.do))
+    const [firstStop] = parts.filter(part => part.kind === 'step' && stoppingActions.has(part.action.type))
     const prefix = `${rolling.id}/${node}/`
     const ownGates =
       rolling.order === 'as-listed' && !isRepair
@@ -68,7 +69,7 @@ function guardLanes(rolling: RollingPart, isRepair: true | undefined): RollingPa
         : []
     const guard = (part: LanePart): readonly LanePart[] => {
       if (part === firstStop) return [...ownGates, guardGate(`${prefix}still-healthy`, node, timing, isRepair), part]
-      const isReboot = part.kind === 'step' && part.action.do === 'reboot-node'
+      const isReboot = part.kind === 'step' && part.action.type === 'reboot-node'
       return isReboot ? [guardGate(`${prefix}reboot-still-healthy`, node, timing), part] : [part]
     }
     return { node, parts: parts.flatMap(guard) }

@@ -41,7 +41,7 @@ function inferOptions(plan: DcosPlan): unknown {
   if (service)
     return { ...restore, backup: backupInTitle, how, only: service.toLowerCase() + (group ? `:${group}` : '') }
   for (const action of actions)
-    switch (action.do) {
+    switch (action.type) {
       case 'upgrade-node':
         return { command: 'upgrade', scriptUrl: action.script.url }
       case 'lay-zookeeper-image':

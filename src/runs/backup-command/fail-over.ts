@@ -10,7 +10,7 @@ import type { RunResult } from '../../runs/drive.ts'
 interface FailedStore {
   readonly name: string
   readonly reason: string
-  readonly remedy: Suggestion | undefined
+  readonly suggestion: Suggestion | undefined
 }
 
 export interface StoreFailoverResult {
@@ -53,7 +53,11 @@ export async function backUpToFirstWorkingStore(
       if (!storeError || !hasFailedByItself(runResult)) return { ...runResult, stores: buildFailoverResult(storeName) }
       lastFailedRun = { runResult, name: storeName }
     }
-    failedStores.push({ name: storeName, reason: errorMessage(storeError), remedy: findErrorSuggestion(storeError) })
+    failedStores.push({
+      name: storeName,
+      reason: errorMessage(storeError),
+      suggestion: findErrorSuggestion(storeError),
+    })
   }
   if (lastFailedRun) return { ...lastFailedRun.runResult, stores: buildFailoverResult(lastFailedRun.name) }
   const [firstStoreName = ''] = storeNames

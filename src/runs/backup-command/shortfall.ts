@@ -118,9 +118,12 @@ export async function copyBackupAndReportGaps(
     ...describeFailedStores(stores),
     ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
     ...failed.what,
-    ...losses.map(({ says }) => says),
+    ...losses.map(({ message }) => message),
   ]
-  const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...failed.next])
+  const suggestions = uniqueSuggestions([
+    ...stores.failedStores.flatMap(({ suggestion }) => suggestion ?? []),
+    ...failed.next,
+  ])
   if (problemTexts.length === 0) return undefined
   return incompleteBackupError(problemTexts, [
     ...(problem?.kind === 'untrusted'

@@ -74,8 +74,8 @@ export async function tryScheduledBackup(
   { storeNames, writes, nextBackupMs, print }: TrialOptions,
 ): Promise<void> {
   const checkSuggestion = suggest`find out more:  dcosctl check`
-  const problems = blockers.flatMap(({ id, says, remedy }): Problem | [] =>
-    id === 'lock' ? [] : { message: says, suggestion: remedy ?? checkSuggestion },
+  const problems = blockers.flatMap(({ id, message, suggestion }): Problem | [] =>
+    id === 'lock' ? [] : { message, suggestion: suggestion ?? checkSuggestion },
   )
   for (const storeCtx of storeNames.map(name => getContextForStore(ctx, name))) {
     await (await getBackupCatalog(storeCtx)).all()
@@ -86,7 +86,7 @@ export async function tryScheduledBackup(
   if (problems.length > 0) throw cannotRunUnattendedError(problems)
   const consequence = 'before the next backup. That fails unless the file is renewed by then'
   for (const warning of warnOfCertificateEnd(ctx, nextBackupMs, consequence)) print(formatWarningLines(warning))
-  const absent = listTopLevelSteps(plan).flatMap(({ action }) => (action.do === 'take-backup' ? action.absent : []))
+  const absent = listTopLevelSteps(plan).flatMap(({ action }) => (action.type === 'take-backup' ? action.absent : []))
   for (const gap of describeBackupGaps({ backup: 'A backup now exits with 3, because it', absent }))
     print(formatWarningLines(gap))
 }

@@ -19,8 +19,8 @@ export function describeStop(
   { plan, gates: gateStates, steps: stepStates }: RunState,
 ): readonly string[] {
   const stoppingGateState = gateStates.get(partId)
-  if (stopKind === 'gate' && findGate(plan, partId)?.check.ask === 'operator-agrees')
-    return [`${heading} for your decision.`, toSentence(`Found: ${stoppingGateState?.verdict?.saw}`)]
+  if (stopKind === 'gate' && findGate(plan, partId)?.check.type === 'operator-agrees')
+    return [`${heading} for your decision.`, toSentence(`Found: ${stoppingGateState?.verdict?.observed}`)]
   if (stopKind === 'gate' && stoppingGateState?.is === 'unwell' && stoppingGateState.verdict)
     return [
       `${heading}, because a check did not pass.`,

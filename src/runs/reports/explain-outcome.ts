@@ -73,7 +73,7 @@ export function getRunError({
  * complete.
  */
 export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
-  listTopLevelSteps(plan).some(({ id, action }) => action.do === 'take-backup' && steps.get(id)?.is === 'finished')
+  listTopLevelSteps(plan).some(({ id, action }) => action.type === 'take-backup' && steps.get(id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
 export function runStoppedAfterBackupError(runName: string, { why: stopKind, reason }: RunStopReason): DcosctlError {
@@ -101,7 +101,7 @@ function pausedError(
   const isPlanned = stopReason.why === 'planned'
   const shownSuggestions = isPlanned
     ? next
-    : chooseNextSteps(next, seeAllSuggestion, hasCause ? stopReason.remedy : undefined)
+    : chooseNextSteps(next, seeAllSuggestion, hasCause ? stopReason.suggestion : undefined)
   const hasHiddenSuggestions = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(candidate => suggestsRollback(candidate) && !shownSuggestions.includes(candidate))
   const seeMoreSuggestion = hiddenRollback
@@ -136,7 +136,7 @@ export function suggestForPausedRun(
   hasSettingsDrift = false,
   hasDiagnosis = false,
 ): readonly Suggestion[] {
-  const resumeSuggestion = abandonsRun(stop.remedy)
+  const resumeSuggestion = abandonsRun(stop.suggestion)
     ? suggest`or keep this run, and continue once the check passes:  dcosctl run resume`
     : suggest`then continue:  dcosctl run resume`
   const abandonStep = hasSettingsDrift
@@ -159,16 +159,17 @@ export function suggestForPausedRun(
   // If the cause is a missing node, neither an override nor `run resolve` helps.
   if (missingAgentHints.explainsPause) return [...missingAgentHints.next, resumeSuggestion, abandonStep]
   const check = findGate(runState.plan, stop.part)?.check
-  if (check?.ask === 'operator-agrees')
+  if (check?.type === 'operator-agrees')
     return [
       suggest`let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
-      ...(stop.remedy === undefined ? [] : [stop.remedy]),
+      ...(stop.suggestion === undefined ? [] : [stop.suggestion]),
     ]
-  const runCheckSuggestions = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
+  const runCheckSuggestions =
+    hasDiagnosis || pointsToCheck(stop.suggestion) ? [] : [suggest`find out more:  dcosctl check`]
   const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [...runCheckSuggestions, resumeSuggestion, ...suggestOverride(runState, stop)],
     step: [
-      ...(stop.remedy === undefined ? runCheckSuggestions : []),
+      ...(stop.suggestion === undefined ? runCheckSuggestions : []),
       resumeSuggestion,
       ...suggestGoingOnWithoutUsers(runState, stop.part),
     ],
@@ -186,9 +187,9 @@ export function suggestForPausedRun(
   // For a step in doubt, the suggestion is the command that is printed below anyway.
   const isRemedySuperseded =
     hasDiagnosis &&
-    !abandonsRun(stop.remedy) &&
-    (getCheckTraits(check).onlySeesFailure || pointsToOverview(stop.remedy))
-  const fixes = stop.remedy === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.remedy]
+    !abandonsRun(stop.suggestion) &&
+    (getCheckTraits(check).onlySeesFailure || pointsToOverview(stop.suggestion))
+  const fixes = stop.suggestion === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.suggestion]
   if (fixes.some(needsLock))
     return [
       suggest`end this run for the repair below, which needs the lock, and start it again afterwards:  dcosctl run abandon --reason '…'`,
@@ -222,12 +223,12 @@ const dangerTexts = {
 }
 
 /** Offers an override only at a real gate, and only if the steps after it can do without its condition. */
-function suggestOverride({ plan, gates }: RunState, { part, remedy }: RunStopReason): readonly Suggestion[] {
+function suggestOverride({ plan, gates }: RunState, { part, suggestion }: RunStopReason): readonly Suggestion[] {
   const gate = findGate(plan, part)
-  if (!gate || findOverrideBan(gate, gates.get(part)?.verdict) || offersOverride(remedy)) return []
+  if (!gate || findOverrideBan(gate, gates.get(part)?.verdict) || offersOverride(suggestion)) return []
   const { guards, neededBy = [] } = getCheckTraits(gate.check)
   const laterSteps = listStepsAfterGate(plan, part)
-  if (neededBy.some(actionName => laterSteps.some(({ action }) => action.do === actionName))) return []
+  if (neededBy.some(actionName => laterSteps.some(({ action }) => action.type === actionName))) return []
   return [suggest`or continue although the check fails${dangerTexts[guards]}:  ${buildGateOverrideCommand(part)}`]
 }
 
@@ -240,7 +241,7 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
   const retryCommand = new ShellCommand(again.args.map(arg => (arg === 'NAME' && backupName) || arg))
   const suggestions = [
     ...(stop.stillRuns ?? []),
-    ...(stop.remedy === undefined ? [] : [stop.remedy]),
+    ...(stop.suggestion === undefined ? [] : [stop.suggestion]),
     suggest`then ${retryCommand.args[1] === 'status' ? 'look' : 'try'} again:  ${retryCommand} ${formatRetryFlags(plan)}`,
   ]
   return new DcosctlError(errorCode, {

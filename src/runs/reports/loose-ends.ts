@@ -84,7 +84,7 @@ async function findDeactivatedNodes(
 ): Promise<readonly NodeName[] | undefined> {
   const hasDrained = listSteps(plan).some(
     ({ id, action }) =>
-      (action.do === 'drain-agent' || action.do === 'deactivate-agent') && steps.get(id)?.is !== 'not-started',
+      (action.type === 'drain-agent' || action.type === 'deactivate-agent') && steps.get(id)?.is !== 'not-started',
   )
   if (!hasDrained) return []
   try {
@@ -111,7 +111,7 @@ export const listNodesThatRunMayHaveStopped = (runState: RunState): readonly Nod
 /** A run stops a server that has come back without its data, and pauses. */
 function listEmptyServers({ plan, status }: RunState): readonly NodeName[] {
   const check = status.is === 'paused' ? findGate(plan, status.stop.part)?.check : undefined
-  return check?.ask === 'server-kept-data' && 'node' in check ? [String(check.node)] : []
+  return check?.type === 'server-kept-data' && 'node' in check ? [String(check.node)] : []
 }
 
 function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {

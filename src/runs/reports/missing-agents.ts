@@ -52,7 +52,10 @@ export function buildMissingAgentHints(
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
     const abandonStep = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover ${nameBackupOfRecovery(runState)} ${formatAcceptFlags(runState.plan.accepted)}`
     return stop.why === 'step'
-      ? { next: [abandonStep, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
+      ? {
+          next: [abandonStep, `otherwise repair ${names}`, ...(stop.suggestion ? [stop.suggestion] : [])],
+          explainsPause: true,
+        }
       : { next: [abandonStep, ...releaseHints], explainsPause: releaseHints.length > 0 }
   }
 
@@ -65,12 +68,13 @@ export function buildMissingAgentHints(
   const isAgentUnresponsive =
     stoppedLaneAgent &&
     !stop.canRepair &&
-    (stop.why === 'step' || findGate(runState.plan, stop.part)?.check.ask === 'attributes-kept')
-  const waitsForAgents = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
+    (stop.why === 'step' || findGate(runState.plan, stop.part)?.check.type === 'attributes-kept')
+  const waitsForAgents =
+    rollingPart !== undefined && stop.suggestion === undefined && absentAgents.length + held.length > 0
   const explainsPause = Boolean(isAgentUnresponsive) || waitsForAgents
   const agentToRestart = stoppedLaneAgent ?? absentAgents[0]
   // A step that has failed knows more, such as that the node has not booted.
-  const stepRemedy = stop.why === 'step' ? stop.remedy : undefined
+  const stepRemedy = stop.why === 'step' ? stop.suggestion : undefined
   const repairs =
     explainsPause && agentToRestart ? [stepRemedy ?? suggestUnitRestart(agentToRestart.node, 'agent')] : []
   return { next: [...repairs, ...forgetOrHoldHints, ...releaseHints], explainsPause }
@@ -84,7 +88,7 @@ export function nodesJoinedDuringRunError(
   const { run, plan, status: runStatus } = runState
   const behind = runStatus.is === 'finished' ? (runStatus.behind ?? []) : []
   if (behind.length === 0) return undefined
-  const joinedNodeFindingTexts = [...Map.groupBy(behind, ({ saw }) => saw)].map(
+  const joinedNodeFindingTexts = [...Map.groupBy(behind, ({ observed }) => observed)].map(
     ([findingText, nodesWithFinding]) => `${formatShortList(nodesWithFinding.map(({ node }) => node))}: ${findingText}`,
   )
   const scriptUrl = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined

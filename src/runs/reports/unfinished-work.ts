@@ -79,10 +79,10 @@ function describeUnlistedServers({ plan, steps }: RunState): readonly Unfinished
     is: steps.get(id)?.is,
   }))
   const listedNodes = actions.flatMap(each =>
-    each.do === 'edit-cluster-file' && each.is === 'finished' ? each.node : [],
+    each.type === 'edit-cluster-file' && each.is === 'finished' ? each.node : [],
   )
   return actions.flatMap(each => {
-    if (each.do !== 'set-server-list' || !each.donor || each.is === 'not-started') return []
+    if (each.type !== 'set-server-list' || !each.donor || each.is === 'not-started') return []
     if (isVoter(each.list, each.node) || listedNodes.includes(each.node)) return []
     return {
       state: `ZooKeeper may run on ${each.node} without a vote, under an id that the cluster file does not have. Until you stop it, checks and backups can't use ${each.node}.`,
@@ -91,8 +91,8 @@ function describeUnlistedServers({ plan, steps }: RunState): readonly Unfinished
   })
 }
 
-function findStepByAction({ plan, steps: stepStates }: RunState, actionName: Action['do']) {
-  const matchingStep = listOwnSteps(plan).find(planStep => planStep.action.do === actionName)
+function findStepByAction({ plan, steps: stepStates }: RunState, actionName: Action['type']) {
+  const matchingStep = listOwnSteps(plan).find(planStep => planStep.action.type === actionName)
   const stepStatus = matchingStep && stepStates.get(matchingStep.id)?.is
   return {
     action: actionSchema.safeParse(matchingStep?.action).data,
@@ -110,7 +110,7 @@ function describeUnfinishedReinstall(
   deactivatedNodes?: readonly NodeName[],
 ): readonly UnfinishedWork[] {
   const installStepProgress = findStepByAction(runState, 'install-node')
-  if (installStepProgress.action?.do !== 'install-node') return []
+  if (installStepProgress.action?.type !== 'install-node') return []
   const { node, role } = installStepProgress.action
   const wasEmptyMachine = isAccepted(runState.plan.accepted, emptyMachineAcceptFlagValue)
   const reinstallCommandParts = omitFalse(

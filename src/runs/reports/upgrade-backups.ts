@@ -16,7 +16,7 @@ function findTakenBackup(state: RunState, isWanted: (action: ActionData) => bool
 }
 
 export const findBackupAfterMasterUpgrade = (state: RunState): string | undefined =>
-  findTakenBackup(state, action => action.do === 'take-second-backup' && !isFinalBackup(action))
+  findTakenBackup(state, action => action.type === 'take-second-backup' && !isFinalBackup(action))
 
 export const findFinalBackup = (state: RunState): string | undefined => findTakenBackup(state, isFinalBackup)
 
@@ -42,7 +42,7 @@ export function collectRunWarnings(runState: RunState): {
 }
 
 function describeOptionalStep(action: ActionData): { readonly subject: string; readonly suggestion: Suggestion } {
-  if (action.do === 'copy-backup')
+  if (action.type === 'copy-backup')
     return { subject: 'a copy of a backup', suggestion: suggest`fill the other stores:  dcosctl backup copy` }
   if (isFinalBackup(action)) return { subject: 'the backup of the new tasks', suggestion: backUpNewTasksSuggestion }
   return { subject: 'the backup of the upgraded masters', suggestion: takeNewBackupSuggestion }

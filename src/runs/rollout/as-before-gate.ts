@@ -28,7 +28,7 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
   _again,
   run = noRun,
 ) => {
-  const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
+  const expected = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [ownNodes, ownApps] = [
     new Set(baseline.agents.map(({ node }) => node)),
     new Set(baseline.apps.map(({ id }) => id)),
@@ -46,7 +46,7 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
   ])
   const worse: { readonly text: string; readonly name?: string; readonly isNewId?: true }[] = []
   // An agent that was drained in the meantime does not count as lost.
-  const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
+  const connectedAgents = agents.filter(({ state }) => state !== 'not active')
   const currentAgentIdByNode = new Map(connectedAgents.map(connected => [getAgentName(ctx, connected), connected.id]))
   const baselineAgents = baseline.agents.filter(({ node }) => !run.dropped.has(node))
   for (const { node, id: baselineId } of baselineAgents) {
@@ -57,12 +57,12 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
   }
   if (baseline.frameworkId !== info.frameworkId)
     worse.push({ text: `Marathon's framework id is ${info.frameworkId ?? 'none'}` })
-  const appsVerdict = judgeMissingTasks(view, wanted)
-  if (worse.length === 0 && appsVerdict.well) {
+  const appsVerdict = judgeMissingTasks(view, expected)
+  if (worse.length === 0 && appsVerdict.passed) {
     const warning = await warnOfAbsentSchedulers(ctx).catch(
       error => `can't tell whether all schedulers are connected: ${errorMessage(error)}`,
     )
-    const saw = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
+    const observed = `agents: ${baselineAgents.length}, apps: ${baseline.apps.length}`
     // Another machine at a patched agent's address lacks the patch, also if its id was accepted.
     const namesNewIds = idsMayChange || (run.plan && getRunbookTraits(run.plan).patchesHosts)
     const unseenIds = (namesNewIds ? baselineAgents : []).flatMap(({ node, id: plannedId }) => {
@@ -76,19 +76,25 @@ export const asBeforeCheck: GateCheck<'as-before'> = async (
         `new ids that no turn has seen, so these may be other machines: ${formatShortList(unseenIds.map(({ node }) => node))}`,
     ).join('; ')
     const [newId] = unseenIds
-    return { well: true, saw, wanted, ...(warnings && { warning: warnings }), ...(newId && { newId }) }
+    return { passed: true, observed, expected, ...(warnings && { warning: warnings }), ...(newId && { newId }) }
   }
   if (worse.length === 0) return appsVerdict
-  const saw = formatShortList(
+  const observed = formatShortList(
     worse.map(({ text }) => text),
     '; ',
   )
-  const remedy =
-    appsVerdict.well && worse.every(({ isNewId }) => isNewId)
+  const suggestion =
+    appsVerdict.passed && worse.every(({ isNewId }) => isNewId)
       ? suggest`an old id does not return, and a new machine lacks the work of this run. Accept the new id:  ${gateOverrideCommandTemplate}`
       : suggest`see the whole cluster:  dcosctl status`
-  const verdict = { well: false, saw, wanted, remedy, differences: worse.map(({ text, name }) => name ?? text) }
-  return mergeFailures([verdict, appsVerdict], wanted) ?? verdict
+  const verdict = {
+    passed: false,
+    observed,
+    expected,
+    suggestion,
+    differences: worse.map(({ text, name }) => name ?? text),
+  }
+  return mergeFailures([verdict, appsVerdict], expected) ?? verdict
 }
 
 /** Marathon fills the first offer that it gets, and moves nothing back. */

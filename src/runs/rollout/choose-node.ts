@@ -60,21 +60,21 @@ async function chooseAgentInOrder(
       isAgentDeactivated(agent) &&
       nodesInMaintenance.includes(agent.name) &&
       candidates.includes(agent.name) &&
-      (agent.standing !== 'deactivated' || hasDrainBegun(run, agent.name)),
+      (agent.state !== 'deactivated' || hasDrainBegun(run, agent.name)),
   )
   if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasPassedGate?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
-  const liveAgentNames = new Set(allAgents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
+  const liveAgentNames = new Set(allAgents.flatMap(({ name, state }) => (state === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const liveName of liveAgentNames) resetAgentUnreachableTimer(ctx, liveName)
   const runningStepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes: liveAgentNames })
   const runningSteps = runningStepSearch.steps.filter(({ node }) => countsTowardLimit(node))
   const unknownNodes = runningStepSearch.unknown.filter(countsTowardLimit)
-  const remedy = runningStepsSuggestion
+  const suggestion = runningStepsSuggestion
   const stepRunningOnMaster = runningSteps.find(({ node }) => listMasterNames(ctx).includes(node))
-  if (stepRunningOnMaster) return { wait: formatRunningStep(stepRunningOnMaster), remedy }
+  if (stepRunningOnMaster) return { wait: formatRunningStep(stepRunningOnMaster), suggestion }
 
   const allAgentNames = [
     ...plannedLanes.flatMap(({ node }) => (droppedNodes?.has(node) ? [] : [node])),
@@ -83,7 +83,7 @@ async function chooseAgentInOrder(
   ]
   const down = new Set(allAgentNames.filter(name => !liveAgentNames.has(name) && !underWay.includes(name)))
   const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
-  const drained = new Set(allAgents.flatMap(({ name, standing }) => (standing === 'drained' ? name : [])))
+  const drained = new Set(allAgents.flatMap(({ name, state }) => (state === 'drained' ? name : [])))
   const { nextNode, obstacle } = await pickAgent(
     rolling,
     { candidates, underWay, nodesInMaintenance, down, busy, drained, run },
@@ -107,7 +107,9 @@ async function chooseAgentInOrder(
       ...runningSteps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
-    return busyStepTexts.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(busyStepTexts, '; ')}`, remedy }
+    return busyStepTexts.length === 0
+      ? { wait }
+      : { wait: `${wait}: ${formatShortList(busyStepTexts, '; ')}`, suggestion }
   }
   const choiceReason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
@@ -160,8 +162,8 @@ async function pickAgent(
   return { nextNode, obstacle: taskConflictReason && `${nextNode} waits, since ${taskConflictReason}` }
 }
 
-const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, stepActionName: Action['do']): boolean =>
-  firstLane !== undefined && listLaneSteps(firstLane).some(({ action }) => action.do === stepActionName)
+const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, stepActionName: Action['type']): boolean =>
+  firstLane !== undefined && listLaneSteps(firstLane).some(({ action }) => action.type === stepActionName)
 
 const isMaintenance = (rollingPart: RollingPart<Action, Check>): boolean =>
   hasStep(rollingPart, 'run-command') || hasStep(rollingPart, 'reboot-node')

@@ -35,7 +35,7 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     const planAgents = plannedAgents(plan)?.map(({ node, id }) => ({ node, id: newIds?.get(node) ?? id }))
     if (!planAgents) return []
     const { agents, unreachable } = await fetchAgents(ctx)
-    const activeIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
+    const activeIds = new Set(agents.flatMap(({ id, state }) => (state === 'not active' ? [] : [id])))
     const missingPlanAgents = planAgents.filter(({ id }) => !activeIds.has(id))
     const registry = missingPlanAgents.length === 0 ? undefined : await fetchRegistry(await getMesosLeaderClient(ctx))
     const agentsInMaintenance = missingPlanAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
@@ -88,7 +88,11 @@ async function findLostNewcomers(
   )
   return (await findUnreachableAgents(ctx))
     .filter(({ id, since }) => !checkedAgentIds.has(id) && baselineLostSinceById.get(id) !== since)
-    .map(agent => ({ node: getLostAgentName(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
+    .map(agent => ({
+      node: getLostAgentName(agent),
+      observed: "is unreachable, and can't be checked",
+      lostId: agent.id,
+    }))
 }
 
 /**
@@ -104,7 +108,7 @@ function plannedAgents(plan: DcosPlan): ClusterBaseline['agents'] | undefined {
 export function findUpgradeScriptInPlan(plan: DcosPlan): PinnedUpgradeScript | undefined {
   const steps = listTopLevelParts(plan).flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
   return steps.flatMap(lanePart =>
-    lanePart.kind === 'step' && lanePart.action.do === 'upgrade-node' ? [lanePart.action.script] : [],
+    lanePart.kind === 'step' && lanePart.action.type === 'upgrade-node' ? [lanePart.action.script] : [],
   )[0]
 }
 
@@ -115,11 +119,11 @@ async function compareWithScript(
 ): Promise<readonly NodeMissedByRun[]> {
   try {
     const { version = 'an unknown version', packages: packagesHash } = await fetchNodeStatus(ctx, agentName)
-    if (version !== upgradeScript.to) return [{ node: agentName, saw: `runs ${version}` }]
+    if (version !== upgradeScript.to) return [{ node: agentName, observed: `runs ${version}` }]
     return upgradeScript.packages === undefined || packagesHash === upgradeScript.packages
       ? []
-      : [{ node: agentName, saw: 'has another configuration' }]
+      : [{ node: agentName, observed: 'has another configuration' }]
   } catch (error) {
-    return [{ node: agentName, saw: `can't be checked: ${errorMessage(error).replace(/\.$/, '')}` }]
+    return [{ node: agentName, observed: `can't be checked: ${errorMessage(error).replace(/\.$/, '')}` }]
   }
 }

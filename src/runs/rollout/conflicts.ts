@@ -17,13 +17,13 @@ type TurnJudge = ReturnType<typeof createTurnJudge>
 /** A restart that may end some tasks is taken to end all. */
 const endsTasks = ({ parts }: Lane<Action, Check>): boolean =>
   parts.some(part => {
-    if (part.kind !== 'gate' || part.check.ask !== 'may-go-down') return false
+    if (part.kind !== 'gate' || part.check.type !== 'may-go-down') return false
     const { endsAll, restart: { accepted = [], acceptedFrameworks = [] } = {} } = part.check
     return endsAll ?? accepted.length + acceptedFrameworks.length > 0
   })
 
 const movesInstances = (lane: Lane<Action, Check>): boolean =>
-  listLaneSteps(lane).some(({ action }) => action.do === 'move-instances')
+  listLaneSteps(lane).some(({ action }) => action.type === 'move-instances')
 
 /**
  * Returns a function that says why an agent must wait for the other busy ones. What would keep it waiting without

@@ -21,7 +21,7 @@ export function describeGoneJobs(state: RunState): readonly Suggestion[] {
   const { deleted = [], lost = [] } = Object.groupBy(listGoneJobs(state), id =>
     state.memory.jobs.get(id) === 'deleted' ? 'deleted' : 'lost',
   )
-  const backup = listSteps(state.plan).some(({ action }) => action.do === 'take-backup') ? state.run : 'latest'
+  const backup = listSteps(state.plan).some(({ action }) => action.type === 'take-backup') ? state.run : 'latest'
   return [
     ...(deleted.length > 0 ? [`Jobs deleted during the run: ${formatShortList(deleted)}.`] : []),
     ...(lost.length > 0

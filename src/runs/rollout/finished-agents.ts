@@ -15,7 +15,7 @@ import { estimateAgentChecksSeconds } from '../../plan/rollout-gates.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
 import type { FinishedAgents } from './progress.ts'
 
-const wanted = "DC/OS' own checks passing"
+const expected = "DC/OS' own checks passing"
 
 /** Thousands of agents rarely all pass in the same round, so a pass counts for as long as a round may take. */
 const getPassTimes = oncePerContext(() => new Map<NodeName, number>())
@@ -31,7 +31,7 @@ export async function checkFinishedAgents(
   const isLeftOut = (node: NodeName): boolean => {
     const agent = agentByName.get(node)
     if (agent && isAgentDeactivated(agent)) return true
-    return agent?.standing !== 'active' && run.accepted?.has(nameAbsentAgent(node)) === true
+    return agent?.state !== 'active' && run.accepted?.has(nameAbsentAgent(node)) === true
   }
   const nodes = [...canaries, ...others].filter(node => !isLeftOut(node))
   const passTimes = getPassTimes(ctx)
@@ -40,19 +40,20 @@ export async function checkFinishedAgents(
   const answers = await mapParallel(toAsk, maxParallelNodes, async node => {
     signal.throwIfAborted()
     const verdict = await checkNodesPassDcosChecks(ctx, [node])
-    if (verdict.well) passTimes.set(node, performance.now())
+    if (verdict.passed) passTimes.set(node, performance.now())
     return { node, verdict, isExcused: listDifferences(verdict).every(name => run.accepted?.has(name)) }
   })
   const excused = answers.flatMap(({ verdict, isExcused }) => (isExcused ? verdict : []))
   const failed = answers.filter(({ isExcused }) => !isExcused)
   const failure = mergeFailures(
     failed.map(({ verdict }) => verdict),
-    wanted,
+    expected,
   )
   if (!failure) return excused
-  const saw = formatNodeProblems(failed.map(({ node, verdict }) => ({ node, message: verdict.saw })))
+  const observed = formatNodeProblems(failed.map(({ node, verdict }) => ({ node, message: verdict.observed })))
   const count = `${formatCount(failed.length, 'agent')} failed, and upgrade.agents.failures allows ${maxFailures}`
-  if (failed.length > maxFailures) return [{ ...failure, saw: maxFailures > 0 ? `${count}: ${saw}` : saw }]
-  if (failed.some(({ node }) => canaries.includes(node))) return [{ ...failure, saw }]
-  return [...excused, { well: true, saw, wanted, warning: `${count}: ${saw}` }]
+  if (failed.length > maxFailures)
+    return [{ ...failure, observed: maxFailures > 0 ? `${count}: ${observed}` : observed }]
+  if (failed.some(({ node }) => canaries.includes(node))) return [{ ...failure, observed }]
+  return [...excused, { passed: true, observed, expected, warning: `${count}: ${observed}` }]
 }

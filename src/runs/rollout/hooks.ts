@@ -92,37 +92,37 @@ export async function askCheckHook(
   turn: Required<Parameters<typeof runHook>[2]>,
   { plan, accepted }: Pick<GateRunInfo, 'plan' | 'accepted'> = {},
 ): Promise<CheckVerdict> {
-  const wanted = 'exit 0'
+  const expected = 'exit 0'
   const command = ctx.file.hooks?.check
   if (command === undefined) {
-    if (accepted?.has('hooks.check')) return { well: true, saw: 'hooks.check was waived', wanted }
+    if (accepted?.has('hooks.check')) return { passed: true, observed: 'hooks.check was waived', expected }
     const missing = hookNames.filter(name => name === 'check' || (plan?.hooks?.[name] && !ctx.file.hooks?.[name]))
     const names = missing.map(name => `hooks.${name}`)
     return {
-      well: false,
-      saw: describeMissing(names),
-      wanted,
-      remedy: suggestForMissing(names),
+      passed: false,
+      observed: describeMissing(names),
+      expected,
+      suggestion: suggestForMissing(names),
       differences: ['hooks.check'],
     }
   }
   const failure = await runHook(ctx, command, turn, signal)
-  if (failure === undefined) return { well: true, saw: wanted, wanted }
-  const saw = `hooks.check ${failure.text.replace(/\.$/, '')}`
+  if (failure === undefined) return { passed: true, observed: expected, expected }
+  const observed = `hooks.check ${failure.text.replace(/\.$/, '')}`
   const exactly = `hooks.check ${failure.wholeText}`
   const withAnyTimes = nameWithAnyTimes(exactly)
   const isOnlyNewInTimes =
     !accepted?.has(exactly) &&
     [...(accepted ?? [])].some(name => name.startsWith('hooks.check ') && nameWithAnyTimes(name) === withAnyTimes)
   if (!isOnlyNewInTimes) {
-    const remedy = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
-    return { well: false, saw, wanted, remedy, differences: [exactly] }
+    const suggestion = 'repair what it reports, or the hook; a resume runs it as the cluster file has it then'
+    return { passed: false, observed, expected, suggestion, differences: [exactly] }
   }
   return {
-    well: false,
-    saw: `${saw}. Only its times or durations differ from what you have accepted`,
-    wanted,
-    remedy: suggest`repair what it reports; or accept that line with any times and durations:  ${gateOverrideCommandTemplate}`,
+    passed: false,
+    observed: `${observed}. Only its times or durations differ from what you have accepted`,
+    expected,
+    suggestion: suggest`repair what it reports; or accept that line with any times and durations:  ${gateOverrideCommandTemplate}`,
     differences: [withAnyTimes],
   }
 }

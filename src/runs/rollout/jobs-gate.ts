@@ -27,7 +27,7 @@ type Answer = { readonly jobs: RunMemory['jobs'] } | { readonly failure: string 
 
 const shareAnswer = createSharedAnswers<Answer>()
 
-const wanted = 'no job lost'
+const expected = 'no job lost'
 
 const nameLostJob = (id: string): string => `job ${sanitizeName(id)} is gone`
 
@@ -40,9 +40,9 @@ export async function checkJobs(
   const answer = await shareAnswer(ctx, run.run ?? '', maxAgeMs, () => followJobs(ctx, run))
   if ('failure' in answer) {
     if (!run.memory?.jobs.size || repairedNode !== undefined) return []
-    const remedy = suggest`see why:  ${buildNodeLogsCommand('metronome')}`
-    const saw = `can't check the jobs: ${answer.failure}`
-    return [{ well: false, unknown: true, saw, wanted, remedy, differences: ['no answer about the jobs'] }]
+    const suggestion = suggest`see why:  ${buildNodeLogsCommand('metronome')}`
+    const observed = `can't check the jobs: ${answer.failure}`
+    return [{ passed: false, unknown: true, observed, expected, suggestion, differences: ['no answer about the jobs'] }]
   }
   const lost = [...answer.jobs].filter(
     ([id, state]) => pausesRollout(state, isMastersTurn) && !run.accepted?.has(nameLostJob(id)),
@@ -52,10 +52,10 @@ export async function checkJobs(
   const hasNewVersion = lost.some(([, state]) => state === 'lost-with-version')
   return [
     {
-      well: false,
-      saw: `${ids.length === 1 ? 'job' : 'jobs'} ${formatShortList(ids.map(sanitizeName))} ${ids.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Metronome got its new version' : 'at once, more than half of all jobs'}`,
-      wanted,
-      remedy: suggest`if jobs come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
+      passed: false,
+      observed: `${ids.length === 1 ? 'job' : 'jobs'} ${formatShortList(ids.map(sanitizeName))} ${ids.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Metronome got its new version' : 'at once, more than half of all jobs'}`,
+      expected,
+      suggestion: suggest`if jobs come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
       differences: ids.map(nameLostJob),
       isFinal: true,
     },

@@ -74,7 +74,7 @@ export async function readLedger(ctx: ClusterContext, run: GateRunInfo, question
   const isExcused = (node: NodeName): boolean =>
     progress.workingNodes.has(node) || drainedNodes.has(node) || run.held.has(node) || run.dropped.has(node)
   const isConnected = (node: NodeName) =>
-    agents.some(agent => agent.standing !== 'not active' && getAgentName(ctx, agent) === node)
+    agents.some(agent => agent.state !== 'not active' && getAgentName(ctx, agent) === node)
   const toView = (followed: Followed): LedgerView => {
     const view = { ...followed, drainedNodes, isExcused }
     const isBack = ({ name, node }: MissingTask) => followed.snapshot.cutOff.has(name) && isConnected(node)

@@ -54,7 +54,7 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
 
   async perform(action, ctx, step) {
     const { node, id, within, every } = action
-    await deactivateAgentHandler.perform({ do: 'deactivate-agent', node, id }, ctx, step)
+    await deactivateAgentHandler.perform({ type: 'deactivate-agent', node, id }, ctx, step)
     const run = step.getRunInfo?.() ?? noRun
     const move: Move = { ctx, run, node, log: step.log, waits: new Map(), movedCounts: new Map(), givenUp: new Set() }
     // As long as a gate may wait.
@@ -173,8 +173,8 @@ async function endOverdueWaits(move: Move, { within }: ActionOf<'move-instances'
   if (fatal.length > 0) {
     const needsRoom = fatal.some(([id]) => queue.some(entry => entry.appId === id && entry.waits === 'for-offers'))
     const advice = needsRoom ? 'Make room on other agents' : 'Repair the app'
-    const remedy = suggest`${node} takes tasks again. ${advice}:  dcosctl status`
-    throw Object.assign(new OperationError(formatShortList(fatal.map(explain), '; ')), { remedy })
+    const suggestion = suggest`${node} takes tasks again. ${advice}:  dcosctl status`
+    throw Object.assign(new OperationError(formatShortList(fatal.map(explain), '; ')), { suggestion })
   }
 
   for (const entry of overdue) {

@@ -14,6 +14,6 @@ export async function addOpenLossNote(ctx: ClusterContext, plan: DcosPlan): Prom
   const text =
     loss === 'unknown'
       ? "dcosctl can't read the backups, so it can't tell whether data was lost lately."
-      : `${loss.says}. What still runs may have the only copy, so first see what \`dcosctl check\` advises.`
+      : `${loss.message}. What still runs may have the only copy, so first see what \`dcosctl check\` advises.`
   return addNotes(plan, [uncomparedLossNote(text)])
 }

@@ -23,10 +23,12 @@ export interface HostChange {
 
 export function listHostChanges(runState: RunState): readonly HostChange[] {
   return listLanes(runState).flatMap(lane => {
-    const hostChangesGate = lane.parts.find(part => part.kind === 'gate' && part.check.ask === 'host-changes')
+    const hostChangesGate = lane.parts.find(part => part.kind === 'gate' && part.check.type === 'host-changes')
     const hostChangesVerdict = hostChangesGate && runState.gates.get(hostChangesGate.id)?.verdict
-    const rebooted = listLaneSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && runState.names.has(id))
-    return hostChangesVerdict?.well ? { node: lane.node, rebooted, changes: hostChangesVerdict.saw } : []
+    const rebooted = listLaneSteps(lane).some(
+      ({ id, action }) => action.type === 'reboot-node' && runState.names.has(id),
+    )
+    return hostChangesVerdict?.passed ? { node: lane.node, rebooted, changes: hostChangesVerdict.observed } : []
   })
 }
 
@@ -89,16 +91,16 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
   const allLanes = listRollouts(runState.plan).flatMap(({ lanes }) => lanes)
   const ownSteps = listOwnSteps(runState.plan)
   const laneOfReinstall = ownSteps.flatMap(({ action }) =>
-    action.do === 'drain-agent' && 'node' in action ? { node: String(action.node), parts: ownSteps } : [],
+    action.type === 'drain-agent' && 'node' in action ? { node: String(action.node), parts: ownSteps } : [],
   )
   const stillDrainedNodes = listNodesTakenOut(
     [...(deactivatedNodes ? allLanes : listLanes(runState)), ...laneOfReinstall],
-    ({ action }) => action.do === 'drain-agent',
-    ({ action }) => action.do === 'activate-agent',
+    ({ action }) => action.type === 'drain-agent',
+    ({ action }) => action.type === 'activate-agent',
   ).filter(node => deactivatedNodes?.includes(node) ?? true)
   // A drain of several agents deactivates all of them first.
   const neverDrainedNodes = ownSteps.flatMap(step => {
-    const node = step.action.do === 'deactivate-agent' && 'node' in step.action ? String(step.action.node) : ''
+    const node = step.action.type === 'deactivate-agent' && 'node' in step.action ? String(step.action.node) : ''
     const isWaiting = allLanes.some(lane => lane.node === node && !hasDrainBegun(runState, node))
     return isWaiting &&
       hasStepBegun(step) &&

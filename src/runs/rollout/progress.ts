@@ -51,13 +51,13 @@ export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dr
     }),
   )
   const reinstalledNodes = listOwnSteps(dcosPlan).flatMap(({ id, action }) =>
-    (action.do === 'move-instances' || action.do === 'drain-agent' || action.do === 'install-node') &&
+    (action.type === 'move-instances' || action.type === 'drain-agent' || action.type === 'install-node') &&
     steps.get(id)?.is !== 'not-started'
       ? action.node
       : [],
   )
   const reinstalledAgents = listTopLevelSteps(dcosPlan).flatMap(({ id, action }) =>
-    action.do === 'install-node' && action.role !== 'master' && steps.get(id)?.is === 'finished' ? action.node : [],
+    action.type === 'install-node' && action.role !== 'master' && steps.get(id)?.is === 'finished' ? action.node : [],
   )
   const workingNodes = new Set(
     begunLanes.flatMap(({ is, node, hasWorked }) => (hasWorked && is === 'under-way' ? node : [])),
@@ -107,7 +107,7 @@ function listNodeSteps({ plan }: GateRunInfo, node: NodeName): readonly Step[] {
 
 export const hasDrainBegun = (run: GateRunInfo, node: NodeName): boolean =>
   listNodeSteps(run, node).some(
-    ({ id, action }) => action.do === 'drain-agent' && run.steps?.get(id)?.is !== 'not-started',
+    ({ id, action }) => action.type === 'drain-agent' && run.steps?.get(id)?.is !== 'not-started',
   )
 
 /** True once only gates and hooks are left of a node's lane. */

@@ -38,7 +38,7 @@ export async function findImmovable(
 
 /** What a plan promises that needs every instance of an agent back before the agent is. */
 interface PlannedDrain {
-  readonly turn: Extract<Check, { ask: 'may-go-down' }>
+  readonly turn: Extract<Check, { type: 'may-go-down' }>
   /** The apps for which the plan has found no room. */
   readonly stranded: readonly string[]
 }
@@ -47,8 +47,8 @@ interface PlannedDrain {
 function findPlannedDrain({ plan }: GateRunInfo, node: NodeName): PlannedDrain | undefined {
   if (!plan || getRunbookTraits(plan).patchesHosts) return undefined
   const checks = listChecks(plan as DcosPlan).filter(check => 'node' in check && check.node === node)
-  const turn = checks.find(check => check.ask === 'may-go-down')
-  const stranded = checks.flatMap(check => (check.ask === 'tasks-return' && check.stranded) || [])
+  const turn = checks.find(check => check.type === 'may-go-down')
+  const stranded = checks.flatMap(check => (check.type === 'tasks-return' && check.stranded) || [])
   return turn?.movesFirst ? { turn, stranded } : undefined
 }
 
@@ -126,10 +126,10 @@ export async function judgeRoom(
 
   const texts = placeless.map(([app, { reason }]) => `${getServiceName(app)} can't start elsewhere any more: ${reason}`)
   const verdict: CheckVerdict = {
-    well: false,
-    saw: formatShortList(texts, '; '),
-    wanted: 'room for the instances that the drain ends',
-    remedy: suggest`make room on other agents; or drain ${node} and leave these instances down:  ${gateOverrideCommandTemplate}`,
+    passed: false,
+    observed: formatShortList(texts, '; '),
+    expected: 'room for the instances that the drain ends',
+    suggestion: suggest`make room on other agents; or drain ${node} and leave these instances down:  ${gateOverrideCommandTemplate}`,
     differences: placeless.map(([app]) => nameLackOfRoom(node, app.name)),
   }
   return [verdict]

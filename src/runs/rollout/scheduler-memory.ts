@@ -29,7 +29,7 @@ interface Unstored {
 /** Returns undefined for a znode that is missing. */
 type ListChildren = (path: string) => Promise<readonly string[] | undefined>
 
-const wanted = 'znodes for all apps and jobs'
+const expected = 'znodes for all apps and jobs'
 
 /** The time in which a scheduler has stored a change, or has forgotten what it has deleted. */
 const settleMs = 1000
@@ -115,11 +115,11 @@ function toVerdict(ctx: ClusterContext, lost: readonly [Unstored, ...Unstored[]]
   )
   const undelete = suggestUndelete(ctx.file, lost[0].path)
   return {
-    well: false,
-    saw: `${sentences.join('. ')}. A scheduler forgets that when a master stops`,
-    wanted,
+    passed: false,
+    observed: `${sentences.join('. ')}. A scheduler forgets that when a master stops`,
+    expected,
     differences: lost.map(({ scheduler }) => `${scheduler}'s znodes are lost`),
-    ...(undelete && { remedy: afterAbandoningRun(undelete) }),
+    ...(undelete && { suggestion: afterAbandoningRun(undelete) }),
     isFinal: true,
   }
 }
@@ -139,6 +139,6 @@ export async function checkSchedulersAreStored(
   } catch (error) {
     signal.throwIfAborted()
     const warning = `can't tell whether the schedulers' znodes are complete: ${errorMessage(error).replace(/\.$/, '')}`
-    return [{ well: true, saw: warning, wanted, warning }]
+    return [{ passed: true, observed: warning, expected, warning }]
   }
 }

@@ -14,13 +14,13 @@ import { sanitizeServiceName } from '../../plan/values.ts'
 import { waitSuggestion } from './ledger.ts'
 
 /** A failure that is alone stays as it is, so that it may still flap, or only warn. */
-export function mergeVerdicts(verdicts: readonly CheckVerdict[], saw: string): CheckVerdict {
-  const failures = verdicts.filter(({ well }) => !well)
+export function mergeVerdicts(verdicts: readonly CheckVerdict[], observed: string): CheckVerdict {
+  const failures = verdicts.filter(({ passed }) => !passed)
   const serious = failures.filter(({ onlyWarns }) => !onlyWarns)
   const [first, second] = serious.length > 0 ? serious : failures.slice(0, 1)
-  if (first) return (second && mergeFailures(serious, first.wanted)) ?? first
+  if (first) return (second && mergeFailures(serious, first.expected)) ?? first
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
-  return { well: true, saw, wanted: verdicts[0]?.wanted ?? saw, ...(warning && { warning }) }
+  return { passed: true, observed, expected: verdicts[0]?.expected ?? observed, ...(warning && { warning }) }
 }
 
 /** Passes over those that are no SDK service. */
@@ -33,13 +33,17 @@ export async function askSdkPlans(
   for (const service of services) {
     if (service.schedulerAppId === undefined) continue
     const name = getServiceName(service)
-    const verdict = await plansCompleteCheck({ ask: 'plans-complete', app: service.schedulerAppId }, ctx, signal).catch(
+    const verdict = await plansCompleteCheck(
+      { type: 'plans-complete', app: service.schedulerAppId },
+      ctx,
+      signal,
+    ).catch(
       (error: unknown): CheckVerdict => ({
-        ...{ well: false, unknown: true, wanted: 'its plans are complete' },
-        saw: `the plans can't be read: ${errorMessage(error)}`,
+        ...{ passed: false, unknown: true, expected: 'its plans are complete' },
+        observed: `the plans can't be read: ${errorMessage(error)}`,
       }),
     )
-    if (!verdict.well) verdicts.push({ ...verdict, saw: `in ${name}, ${verdict.saw}` })
+    if (!verdict.passed) verdicts.push({ ...verdict, observed: `in ${name}, ${verdict.observed}` })
   }
   return verdicts
 }
@@ -57,17 +61,17 @@ export async function askKafka(
   const brokers = tasks.filter(({ name, service, isApp }) => !isApp && /kafka/i.test(name.slice(0, -service.length)))
   for (const service of new Set(brokers.map(broker => broker.service))) {
     const roots = [`${serviceZnodePrefix}${normalizeServiceName(service)}`]
-    const verdict = await kafkaInSyncCheck({ ask: 'kafka-in-sync', roots }, ctx, signal)
-    const { well, unknown, saw, wanted } = verdict
+    const verdict = await kafkaInSyncCheck({ type: 'kafka-in-sync', roots }, ctx, signal)
+    const { passed, unknown, observed, expected } = verdict
     const name = sanitizeServiceName(service)
     const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`
-    if (unknown) verdicts.push({ well: true, saw, wanted, warning })
-    else if (!well)
+    if (unknown) verdicts.push({ passed: true, observed, expected, warning })
+    else if (!passed)
       verdicts.push({
-        well,
-        saw: `${name} has ${saw}`,
-        wanted,
-        remedy: waitSuggestion,
+        passed,
+        observed: `${name} has ${observed}`,
+        expected,
+        suggestion: waitSuggestion,
         differences: listDifferences(verdict).map(lag => `${name} lags: ${lag}`),
       })
   }

@@ -41,30 +41,30 @@ interface Question extends RolloutProgress {
 
 type Condition = (question: Question) => Promise<CheckVerdict | readonly CheckVerdict[]>
 
-const wanted = 'healthy masters, and no agent, task or app lost'
+const expected = 'healthy masters, and no agent, task or app lost'
 
 const installsDcos = (run: GateRunInfo | undefined): boolean => run?.plan?.madeFrom?.command === 'upgrade'
 
 const answerOrUnknown = <T>(topic: string, answer: Promise<T>): Promise<T | CheckVerdict> =>
   answer.catch((error: unknown) => {
-    const remedy = findErrorSuggestion(error)
-    const saw = `can't check ${topic}: ${errorMessage(error).replace(/\.$/, '')}`
+    const suggestion = findErrorSuggestion(error)
+    const observed = `can't check ${topic}: ${errorMessage(error).replace(/\.$/, '')}`
     return {
-      well: false,
+      passed: false,
       unknown: true,
-      saw,
-      wanted,
+      observed,
+      expected,
       differences: [`no answer about ${topic}`],
-      ...(remedy && { remedy }),
+      ...(suggestion && { suggestion }),
     }
   })
 
 const shareMasterVerdicts = createSharedAnswers<readonly CheckVerdict[]>()
 
-const askClusterCheck = <A extends ClusterCheck['ask']>(
-  check: Extract<ClusterCheck, { ask: A }>,
+const askClusterCheck = <A extends ClusterCheck['type']>(
+  check: Extract<ClusterCheck, { type: A }>,
   { ctx, signal }: Question,
-): Promise<CheckVerdict> => clusterGateChecks[check.ask](check, ctx, signal)
+): Promise<CheckVerdict> => clusterGateChecks[check.type](check, ctx, signal)
 
 export const rolloutConditions: Readonly<Record<string, Condition>> = {
   async 'the masters'(question) {
@@ -95,13 +95,13 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
   async 'the agents'({ ctx, signal, run, node, isMastersTurn, repairsNodes, plannedAgents, excusedNodes }) {
     const { agents } = await fetchAgents(ctx)
     if (repairsNodes && !run.memory?.agents.size) {
-      const active = agents.filter(({ standing }) => standing === 'active')
+      const active = agents.filter(({ state }) => state === 'active')
       if (active.length > 0) await run.remember?.({ agents: active.map(agent => [getAgentName(ctx, agent), true]) })
       return []
     }
     const known = repairsNodes ? [...(run.memory?.agents.keys() ?? [])] : plannedAgents
     const names = known.filter(name => name !== node && !excusedNodes.has(name))
-    const check = { ask: 'agents-registered', wanted: isMastersTurn && !repairsNodes ? 'all-known' : names } as const
+    const check = { type: 'agents-registered', expected: isMastersTurn && !repairsNodes ? 'all-known' : names } as const
     return agentsRegisteredCheck(check, ctx, signal, false, run)
   },
 
@@ -139,7 +139,8 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
 ) => {
   const mayRepair = isRetry === true || isRepair === true
   const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node, mayRepair)
-  if (isRetry && outage === 'whole') return { well: true, saw: `${node} is down, and has to come back first`, wanted }
+  if (isRetry && outage === 'whole')
+    return { passed: true, observed: `${node} is down, and has to come back first`, expected }
   const memory = getMemory(ctx)
   const isMastersTurn = listMasterNames(ctx).includes(node ?? '')
   const isAgentsTurn = node !== undefined && !isMastersTurn
@@ -159,19 +160,22 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
     Object.entries(rolloutConditions).map(([topic, ask]) => answerOrUnknown(topic, ask(question))),
   )
   const isAccepted = (verdict: CheckVerdict): boolean => listDifferences(verdict).every(name => run.accepted?.has(name))
-  const verdicts = answers.flat().filter(verdict => verdict.well || !isAccepted(verdict))
-  const failure = verdicts.find(({ isFinal }) => isFinal) ?? mergeFailures(verdicts, wanted)
+  const verdicts = answers.flat().filter(verdict => verdict.passed || !isAccepted(verdict))
+  const failure = verdicts.find(({ isFinal }) => isFinal) ?? mergeFailures(verdicts, expected)
   memory.hasFailed = failure !== undefined
   if (failure) return failure
   const warning = [...new Set(verdicts.flatMap(verdict => verdict.warning ?? []))].join('; ')
   const isSoak = node === undefined && question.isSoaking
   const onCanaries = isSoak ? await recordSoak(ctx, run, question.watchedAgents).catch(() => []) : []
   return {
-    well: true,
-    saw: [verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost', onCanaries]
+    passed: true,
+    observed: [
+      verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost',
+      onCanaries,
+    ]
       .flat()
       .join('; '),
-    wanted,
+    expected,
     ...(warning && { warning }),
   }
 }
@@ -184,18 +188,23 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   isRetry,
   run,
 ) => {
-  const wanted = "a healthy host, and DC/OS' own checks passing"
+  const expected = "a healthy host, and DC/OS' own checks passing"
   const verdicts = await Promise.all([
     checkNodesPassDcosChecks(ctx, [node]),
     ...(installsDcos(run) && !wasHostJustReady(ctx, node) ? [checkHosts(ctx, [node])] : []),
   ])
-  const failure = mergeFailures(verdicts, wanted)
+  const failure = mergeFailures(verdicts, expected)
   if (failure)
     return (await findNodeOutage(ctx, node, isRetry === true)) === 'whole'
-      ? { well: true, saw: 'it is down already', wanted, warning: `${node} was down before the run reached it` }
+      ? {
+          passed: true,
+          observed: 'it is down already',
+          expected,
+          warning: `${node} was down before the run reached it`,
+        }
       : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
-  return { well: true, saw: 'its checks pass', wanted, ...(warning && { warning }) }
+  return { passed: true, observed: 'its checks pass', expected, ...(warning && { warning }) }
 }
 
 export const hookPassesCheck: GateCheck<'hook-passes'> = (_check, ctx, signal, _isRetry, run) =>

@@ -21,18 +21,18 @@ import { nameLackOfRoom } from './room.ts'
 import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 
 /** An app's lack may come and go, unless the task must return. A job that stays away is only a warning. */
-export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>, wanted: string): CheckVerdict {
+export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>, expected: string): CheckVerdict {
   const { missing } = view
-  if (missing.length === 0) return { well: true, saw: wanted, wanted }
+  if (missing.length === 0) return { passed: true, observed: expected, expected }
   const awaited = missing.filter(({ isApp, mustReturn }) => isApp || mustReturn)
-  const saw = describeMissingTasks(awaited.length > 0 ? { ...view, missing: awaited } : view)
-  if (awaited.length === 0) return { well: false, saw, wanted, onlyWarns: true }
+  const observed = describeMissingTasks(awaited.length > 0 ? { ...view, missing: awaited } : view)
+  if (awaited.length === 0) return { passed: false, observed, expected, onlyWarns: true }
   const extraSeconds = countExtraSeconds(view)
   return {
-    well: false,
-    saw,
-    wanted,
-    remedy: suggestRoom(view) ?? waitSuggestion,
+    passed: false,
+    observed,
+    expected,
+    suggestion: suggestRoom(view) ?? waitSuggestion,
     ...(extraSeconds > 0 && { extraSeconds }),
     differences: awaited.map(({ difference }) => difference),
     ...(!awaited.some(({ mustReturn }) => mustReturn) && { mayFlap: true }),
@@ -78,10 +78,10 @@ export async function checkTasksAndApps(
   const hasNewVersion = lost.some(([, state]) => state === 'lost-with-version')
   const wayBack = getWayBack(run)
   const appsVerdict: CheckVerdict = {
-    well: false,
-    saw: `${formatShortList(deleted)} ${deleted.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Marathon got its new version' : 'at once, more than half of all apps'}`,
-    wanted: 'no app lost',
-    remedy: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
+    passed: false,
+    observed: `${formatShortList(deleted)} ${deleted.length === 1 ? 'has' : 'have'} vanished ${hasNewVersion ? 'while Marathon got its new version' : 'at once, more than half of all apps'}`,
+    expected: 'no app lost',
+    suggestion: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
     differences: deleted.map(nameLostApp),
     deleted,
     isFinal: true,
@@ -91,7 +91,7 @@ export async function checkTasksAndApps(
 
 /** An app that crashes on untouched agents too has another cause, and so may one whose new version runs nowhere else. */
 function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readonly CheckVerdict[] {
-  const wanted = 'no app that was stable crashes'
+  const expected = 'no app that was stable crashes'
   const nameCrash = ({ name }: CrashingApp): string => `app ${name} crashes`
   const crashing = listCrashingApps(ledger).filter(app => !accepted?.has(nameCrash(app)))
   const { run = [], other = [], 'maybe-deployment': deployed = [] } = Object.groupBy(crashing, ({ blame }) => blame)
@@ -99,7 +99,7 @@ function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readon
   const verdicts: CheckVerdict[] = []
   const warnOf = (apps: readonly CrashingApp[], text: string): void => {
     const warning = `${formatShortList(apps.map(({ name }) => name))} ${text}`
-    if (apps.length > 0) verdicts.push({ well: true, saw: wanted, wanted, warning })
+    if (apps.length > 0) verdicts.push({ passed: true, observed: expected, expected, warning })
   }
   warnOf(other, 'began to crash, on untouched agents too')
   warnOf(deployed, "began to crash after a deployment; dcosctl can't tell whether that or this run is to blame")
@@ -107,9 +107,12 @@ function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readon
 
   const describe = ({ name, count, wasDeployed }: CrashingApp): string =>
     `${name} ${wasDeployed ? 'has run well on untouched agents' : 'was stable'}, and has crashed ${count} times on finished agents`
-  const saw = formatShortList(run.map(describe), '; ')
-  const remedy = suggest`read why in its sandbox, and undo what the run has changed; or go on although it crashes:  ${gateOverrideCommandTemplate}`
-  return [...verdicts, { well: false, saw, wanted, remedy, differences: run.map(nameCrash), isFinal: true }]
+  const observed = formatShortList(run.map(describe), '; ')
+  const suggestion = suggest`read why in its sandbox, and undo what the run has changed; or go on although it crashes:  ${gateOverrideCommandTemplate}`
+  return [
+    ...verdicts,
+    { passed: false, observed, expected, suggestion, differences: run.map(nameCrash), isFinal: true },
+  ]
 }
 
 const nameLostApp = (appId: string): string => `app ${appId} is gone`
@@ -121,7 +124,7 @@ const getWayBack = ({ plan }: GateRunInfo): string =>
 
 export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, signal, _isRetry, run = noRun) => {
   const { node, staysDrained, stranded: withoutRoom = [] } = check
-  const wanted = 'every task that must return runs'
+  const expected = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates
   const hasNoRoom = (appId: string): boolean =>
     withoutRoom.includes(appId) || (run.accepted?.has(nameLackOfRoom(node, appId)) ?? false)
@@ -146,17 +149,17 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, si
   )
   const keys = new Set(isIdle ? [] : restarted.map(getServiceKey))
   const services = [...keys].flatMap(key => view.snapshot.services.get(key) ?? [])
-  const tasksVerdict = judgeMissingTasks({ ...view, missing: awaited }, wanted)
+  const tasksVerdict = judgeMissingTasks({ ...view, missing: awaited }, expected)
   const verdict = mergeVerdicts(
     [
       tasksVerdict,
-      ...(tasksVerdict.well || tasksVerdict.onlyWarns ? await askSdkPlans(ctx, services, signal) : []),
+      ...(tasksVerdict.passed || tasksVerdict.onlyWarns ? await askSdkPlans(ctx, services, signal) : []),
       ...(await askKafka(ctx, restarted, signal)),
     ],
-    wanted,
+    expected,
   )
   const differences = staysDrained ? stranded.map(({ difference }) => difference) : []
-  return { ...verdict, ...(isIdle && { isIdle }), ...(verdict.well && differences.length > 0 && { differences }) }
+  return { ...verdict, ...(isIdle && { isIdle }), ...(verdict.passed && differences.length > 0 && { differences }) }
 }
 
 /** An agent's own answer is small, so most agents need no new list of all tasks of the cluster. */

@@ -22,7 +22,7 @@ import { parseBackupIdTime } from '../../store/manifest.ts'
 import { readLedger } from './ledger.ts'
 import { noRun } from './progress.ts'
 
-type TasksKept = Extract<Check, { ask: 'tasks-kept' }>
+type TasksKept = Extract<Check, { type: 'tasks-kept' }>
 type PlannedAgent = TasksKept['agents'][number]
 
 /** For a check that passes, in which every lost task was accepted. */
@@ -36,7 +36,7 @@ const outcomeWords = {
 } as const
 
 export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, _signal, _again, activeRunInfo) => {
-  const wanted = 'no lost task'
+  const expected = 'no lost task'
   const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !activeRunInfo?.dropped.has(node))
   const { tasksByAgentId, silentNodes } = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
@@ -68,15 +68,15 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
     : `Mesos has lost ${countText}`
   if (unacceptedLostTasks.length > 0)
     return {
-      well: false,
-      saw: `${lossText}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
-      wanted,
+      passed: false,
+      observed: `${lossText}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
+      expected,
       differences: unacceptedLostTasks.map(nameTaskEnd),
-      remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
+      suggestion: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
   if (silentNodes.length > 0) {
-    const saw = `the leader has forgotten tasks on ${formatShortList(silentNodes)}, and no agent answers there`
-    return { well: false, unknown: true, saw, wanted, differences: silentNodes.map(nameAbsentAgent) }
+    const observed = `the leader has forgotten tasks on ${formatShortList(silentNodes)}, and no agent answers there`
+    return { passed: false, unknown: true, observed, expected, differences: silentNodes.map(nameAbsentAgent) }
   }
   const taskOutcomes = [
     ...tasksWithAgent.map(entry => (excused.has(entry) ? 'failed' : getTaskOutcome(entry.task))),
@@ -86,8 +86,8 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
     const outcomeTaskCount = taskOutcomes.filter(taskOutcome => taskOutcome === outcomeKey).length
     return outcomeTaskCount === 0 ? [] : [`${outcomeTaskCount} ${outcomeLabel}`]
   })
-  const saw = outcomeCountTexts.join(', ') || 'there were no tasks'
-  return { well: true, saw, wanted, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
+  const observed = outcomeCountTexts.join(', ') || 'there were no tasks'
+  return { passed: true, observed, expected, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${observed}` }) }
 }
 
 async function listExcused<T extends { readonly task: TaskRecord }>(

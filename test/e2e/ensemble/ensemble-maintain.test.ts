@@ -50,7 +50,7 @@ describe('node maintain', { ...unless(labUnavailable({ s3: false })), timeout: 1
     await untilTold(run, 'lane-started', () => true, 240)
     // A rebooted broker may have caught up before dcosctl asks. This one stays behind until dcosctl has seen it.
     await kafka.stop([1])
-    await untilTold(run, 'gate-unwell', ({ verdict }) => /not in sync: .*audit-0/.test(verdict.saw), 240)
+    await untilTold(run, 'gate-unwell', ({ verdict }) => /not in sync: .*audit-0/.test(verdict.observed), 240)
     await kafka.start([1])
     const { exit, stderr } = await run.ended
 

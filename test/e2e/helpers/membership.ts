@@ -106,7 +106,7 @@ export async function openMembershipScene(
   /** Cuts a voter's power after a third of the steps that change a list, which is inside a move. Once the run has paused, the voter returns. */
   async function powerOffInTheMiddle(line: string, spared: readonly string[]): Promise<string> {
     const { stdout } = await operator.dcosctl(toArguments(`${line} --json --plan`))
-    const steps = listSteps(JSON.parse(stdout)).filter(({ action }) => listChangingActions.includes(action.do))
+    const steps = listSteps(JSON.parse(stdout)).filter(({ action }) => listChangingActions.includes(action.type))
     const finished = new Set<string>()
     const isMiddle = ({ part }: { part: string }) =>
       steps.some(({ id }) => id === part) && finished.add(part).size >= Math.floor(steps.length / 3)

@@ -188,7 +188,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
     const url = `${lab.description.bootstrapUrl}/dcos_install.sh`
     const pinned = { url, sha256: 'ab'.repeat(32), version: '2.1.1', resolvers: [] }
     const script = buildInstallScript(
-      { do: 'install-node', node: 'm3', address: '', role: 'master', ...pinned },
+      { type: 'install-node', node: 'm3', address: '', role: 'master', ...pinned },
       '/opt/kept',
     )
 

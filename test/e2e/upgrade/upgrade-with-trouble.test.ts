@@ -103,7 +103,7 @@ describe('an upgrade that meets trouble', unless(why), () => {
     const [started] = all(await ana.journalOf(), 'run-started')
     expect(mastersInPlan(started?.plan)).toEqual([first, third, second])
     expect(next.node).toBe(second)
-    expect(next.because).toMatch(new RegExp(`; ${third} leads .*Mesos`))
+    expect(next.reason).toMatch(new RegExp(`; ${third} leads .*Mesos`))
   })
 
   test('the line is cut while a master is upgraded: the step is found again and is not begun twice', async () => {

@@ -10,7 +10,8 @@ function openCheckout() {
   const folder = scratch()
   return {
     folder,
-    record: (path: string, status: 'passed' | 'failed' | 'skipped') => recordResult(folder, { path, status, seconds: 7 }),
+    record: (path: string, status: 'passed' | 'failed' | 'skipped') =>
+      recordResult(folder, { path, status, seconds: 7 }),
     listLeft: () => listNotPassed(folder, files).map(({ path }) => path),
   }
 }

@@ -42,7 +42,10 @@ export function endRun(checkout: string): void {
   writeProgress(checkout, { seconds: readProgress(checkout).seconds })
 }
 
-export function recordResult(checkout: string, { path, status, seconds }: Pick<FileRun, 'path' | 'status' | 'seconds'>) {
+export function recordResult(
+  checkout: string,
+  { path, status, seconds }: Pick<FileRun, 'path' | 'status' | 'seconds'>,
+) {
   const progress = readProgress(checkout)
   if (status === 'passed') progress.seconds[path] = seconds
 
@@ -55,7 +58,10 @@ export function recordResult(checkout: string, { path, status, seconds }: Pick<F
   writeProgress(checkout, progress)
 }
 
-export function listNotPassed<F extends { readonly path: string }>(checkout: string, files: readonly F[]): readonly F[] {
+export function listNotPassed<F extends { readonly path: string }>(
+  checkout: string,
+  files: readonly F[],
+): readonly F[] {
   const passed = new Set(readProgress(checkout).openRun?.passed)
   return files.filter(({ path }) => !passed.has(path))
 }

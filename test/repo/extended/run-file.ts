@@ -24,7 +24,9 @@ process.once('exit', () => built && rmSync(built, { recursive: true, force: true
 
 export function readStatus(isExitZero: boolean, report: string): FileRun['status'] {
   if (!isExitZero || !existsSync(report)) return 'failed'
-  return summaryOf([report], { runsEverything: true, withOptional: true, suite: 'extended' }).good ? 'passed' : 'skipped'
+  return summaryOf([report], { runsEverything: true, withOptional: true, suite: 'extended' }).good
+    ? 'passed'
+    : 'skipped'
 }
 
 export async function runFile(path: string, seed: number): Promise<FileRun> {

@@ -12,7 +12,8 @@ const example = printed.replace(/age1-\S+/, await identityToRecipient(await gene
 
 function parsed(text: string): ClusterFile {
   const result = parseClusterFile(text)
-  if ('findings' in result) throw new Error(result.findings.map(({ line, says }) => `line ${line}: ${says}`).join('\n'))
+  if ('findings' in result)
+    throw new Error(result.findings.map(({ line, message }) => `line ${line}: ${message}`).join('\n'))
   return result.file
 }
 

@@ -32,7 +32,7 @@ const listActions = ({ stages }: DcosPlan) =>
 test('a backup opens only with the identity', async () => {
   const { ctx, store } = setUp()
   const objects = [{ name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }] as const
-  const action = { do: 'take-backup', way: 'files', store: store.where, encryption, objects, absent: [] } as const
+  const action = { type: 'take-backup', way: 'files', store: store.where, encryption, objects, absent: [] } as const
 
   await takeBackupHandler.perform(action, ctx, { ...contextOf(), run })
 
@@ -46,7 +46,7 @@ test('a backup opens only with the identity', async () => {
 })
 
 test('the plan of a backup has the recipients', async () => {
-  expect(listActions(await planBackup(setUp().ctx))).toMatchObject([{ do: 'take-backup', encryption }])
+  expect(listActions(await planBackup(setUp().ctx))).toMatchObject([{ type: 'take-backup', encryption }])
 })
 
 test('the plan of an upgrade has them for both backups', async () => {
@@ -58,8 +58,8 @@ test('the plan of an upgrade has them for both backups', async () => {
   const plan = await planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/dcos_node_upgrade.sh' })
 
   expect(listActions(plan)).toMatchObject([
-    { do: 'take-backup', encryption },
-    { do: 'take-second-backup', encryption },
+    { type: 'take-backup', encryption },
+    { type: 'take-second-backup', encryption },
   ])
 })
 
@@ -68,7 +68,7 @@ test("an upgrade's second backup keeps them, although it is planned only when it
   const perform = vi.spyOn(takeBackupHandler, 'perform').mockRejectedValue(new Error('far enough'))
 
   const taking = takeSecondBackupHandler.perform(
-    { do: 'take-second-backup', store: store.where, encryption },
+    { type: 'take-second-backup', store: store.where, encryption },
     ctx,
     contextOf(),
   )

@@ -284,9 +284,9 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   })
   const newestGood = restorable.findLast(({ isGood }) => isGood)?.backup
   expect(status.newest?.backup, 'the newest good one of status').toBe(newestGood)
-  expect((await check('backup-fresh'))?.saw).toContain(newestGood ?? 'no backup')
+  expect((await check('backup-fresh'))?.observed).toContain(newestGood ?? 'no backup')
   const newer = order.slice(order.indexOf(newestGood ?? '') + 1)
-  expect((await check('backup-intact'))?.well, 'backup-intact').toBe(!newer.some(isDamaged))
+  expect((await check('backup-intact'))?.passed, 'backup-intact').toBe(!newer.some(isDamaged))
   for (const manifest of whole.slice(-2)) await expectHonestRestore(model, name, ctx, manifest)
 }
 

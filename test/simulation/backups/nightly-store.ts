@@ -114,7 +114,7 @@ export async function pruneOnce(ctx: ClusterContext): Promise<void> {
   const context = { run: 'r', part: 'p', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
   const { plan } = await planPrune(ctx, new Date())
   for (const part of plan.stages.flatMap(({ parts }) => parts))
-    if (part.kind === 'step' && part.action.do === 'remove-backup')
+    if (part.kind === 'step' && part.action.type === 'remove-backup')
       await removeBackupHandler.perform(part.action, ctx, context)
 }
 

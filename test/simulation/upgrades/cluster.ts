@@ -234,9 +234,9 @@ export class Cluster {
       const old = this.fake.agents.findIndex(({ id }) => id === this.#oldIds.get(agent))
       if (old >= 0) this.fake.agents.splice(old, 1)
       const { drain, zone } = agent
-      const standing = drain === 'DEACTIVATED' ? { deactivated: true } : drain && { drain }
+      const state = drain === 'DEACTIVATED' ? { deactivated: true } : drain && { drain }
       const placement = this.#scenario.zones > 1 ? { attributes: { zone } } : {}
-      this.fake.agents.push({ name, address, id, hostname: address, active: true, placement, ...standing })
+      this.fake.agents.push({ name, address, id, hostname: address, active: true, placement, ...state })
       this.listedSince.set(id, nowInSeconds())
     }
     agent.knownDownSince = undefined

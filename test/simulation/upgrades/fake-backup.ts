@@ -21,5 +21,7 @@ export function installFakeBackup(): void {
       },
     },
   })
-  Object.assign(gateChecks, { 'backup-fresh': async () => ({ well: true, saw: 'a backup', wanted: 'a backup' }) })
+  Object.assign(gateChecks, {
+    'backup-fresh': async () => ({ passed: true, observed: 'a backup', expected: 'a backup' }),
+  })
 }

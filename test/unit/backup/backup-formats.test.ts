@@ -52,7 +52,7 @@ async function taken(
   })
   const objects: readonly PlannedBackupObject[] = [{ name: 'it.tar', what, from: 'm2' }]
   const action = {
-    do: 'take-backup',
+    type: 'take-backup',
     way: 'files',
     store: store.where,
     encryption: 'none',

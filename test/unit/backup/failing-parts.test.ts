@@ -12,7 +12,7 @@ const masters = ['m1', 'm2', 'm3']
 async function planOf(ctx: ClusterContext) {
   const flags = { unattended: true, waitsForQuorum: false, probeLock: async () => undefined } as const
   const plan = await planBackupByMethod(ctx, { store: '/s', encryption: 'none', mayLack: true }, flags, 'ann')
-  const [take] = listTopLevelSteps(plan).flatMap(({ action }) => (action.do === 'take-backup' ? action : []))
+  const [take] = listTopLevelSteps(plan).flatMap(({ action }) => (action.type === 'take-backup' ? action : []))
   const kinds = take?.objects.map(({ what }) => what)
   expect(kinds).toEqual(expect.arrayContaining(['zookeeper-files', 'replicated-logs']))
   return { kinds, absent: take?.absent }

@@ -48,7 +48,7 @@ async function taken() {
   const said: string[] = []
   await takeBackupHandler.perform(
     {
-      do: 'take-backup',
+      type: 'take-backup',
       way: 'files',
       store: store.where,
       encryption: 'none',

@@ -54,8 +54,8 @@ const absent = [{ what: 'etcd', why: 'this cluster has none', kind: 'not-needed'
 
 function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: Partial<StepContext> = {}) {
   const said: string[] = []
-  const action: Extract<Action, { do: 'take-backup' }> = {
-    do: 'take-backup',
+  const action: Extract<Action, { type: 'take-backup' }> = {
+    type: 'take-backup',
     way: 'files',
     store: root,
     encryption: 'none',

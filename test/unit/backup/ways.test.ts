@@ -21,7 +21,7 @@ async function planned({ ctx }: FakeContext, way?: string) {
 function contentsOf({ stages }: DcosPlan) {
   const taken = stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? [part.action] : []))
+    .flatMap(part => (part.kind === 'step' && part.action.type === 'take-backup' ? [part.action] : []))
   return {
     objects: taken.flatMap(({ objects }) => objects.map(({ name }) => name)),
     absent: taken.flatMap(({ absent }) => absent.map(({ what, why }) => `${what}: ${why}`)),

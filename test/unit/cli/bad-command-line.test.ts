@@ -31,9 +31,9 @@ function run(args: readonly string[], input = ''): Promise<Ended> {
   })
 }
 
-async function expectUsage(args: readonly string[], says: readonly string[], input?: string): Promise<void> {
+async function expectUsage(args: readonly string[], message: readonly string[], input?: string): Promise<void> {
   const { exit, stdout, stderr } = await run(args, input)
-  for (const words of says) expect(stderr).toContain(words)
+  for (const words of message) expect(stderr).toContain(words)
   expect(stderr).not.toMatch(/^\s+at .*[:(]|node:internal/m)
   expect({ exit, stdout }).toEqual({ exit: 2, stdout: '' })
   expect(existsSync(join(folder, 'state'))).toBe(false)
@@ -96,7 +96,7 @@ test.each([
   [['inti'], 'dcosctl init'],
   [['backup', 'lsit'], 'dcosctl backup list'],
   [['backup', '--plna'], '--plan'],
-])('%j is refused by name', async (args, says) => expectUsage(args, [says]))
+])('%j is refused by name', async (args, message) => expectUsage(args, [message]))
 
 test.each([
   ['dcosctl node drain', ['node', 'drain', 'zk1', '--reason', 'test', '--plan']],

@@ -32,7 +32,7 @@ test('the same part and attempt is followed, another attempt is done anew and no
 
 test('looking says absent, under way, in place', async () => {
   const cluster = new FakeCluster(['m1'])
-  const look = () => performers.upgrade.probe({ do: 'upgrade', node: 'm1', to: '2' }, cluster, stepContext('p'))
+  const look = () => performers.upgrade.probe({ type: 'upgrade', node: 'm1', to: '2' }, cluster, stepContext('p'))
 
   expect(await look()).toBe('absent')
   const upgrading = cluster.upgrade('m1', '2', stepContext('p'))
@@ -97,10 +97,10 @@ test('a start waits for the end of the stop that must end first; without that th
 
 test('faults last until they are mended', async () => {
   const cluster = new FakeCluster(['m1'])
-  const ask = () => checkers.serves({ ask: 'serves', node: 'm1' }, cluster, never)
+  const ask = () => checkers.serves({ type: 'serves', node: 'm1' }, cluster, never)
   cluster.fault('m1', 'unreachable')
   await expect(ask()).rejects.toThrow(/does not answer/)
   cluster.mend('m1')
 
-  expect(await ask()).toMatchObject({ well: true })
+  expect(await ask()).toMatchObject({ passed: true })
 })

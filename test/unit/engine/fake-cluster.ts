@@ -23,17 +23,17 @@ import type { CheckVerdict, NodeName, RollingPart } from '../../../src/plan/type
 import { type VirtualClock, virtualClock } from './virtual-clock.ts'
 
 export type Toy =
-  | { readonly do: 'upgrade'; readonly node: NodeName; readonly to: string }
-  | { readonly do: 'stop'; readonly node: NodeName }
-  | { readonly do: 'start'; readonly node: NodeName }
-  | { readonly do: 'copy'; readonly node: NodeName }
-  | { readonly do: 'note'; readonly text: string }
+  | { readonly type: 'upgrade'; readonly node: NodeName; readonly to: string }
+  | { readonly type: 'stop'; readonly node: NodeName }
+  | { readonly type: 'start'; readonly node: NodeName }
+  | { readonly type: 'copy'; readonly node: NodeName }
+  | { readonly type: 'note'; readonly text: string }
 
 export type ToyCheck =
-  | { readonly ask: 'serves'; readonly node: NodeName }
-  | { readonly ask: 'others-serve'; readonly node: NodeName }
-  | { readonly ask: 'all-serve' }
-  | { readonly ask: 'stopped'; readonly node: NodeName }
+  | { readonly type: 'serves'; readonly node: NodeName }
+  | { readonly type: 'others-serve'; readonly node: NodeName }
+  | { readonly type: 'all-serve' }
+  | { readonly type: 'stopped'; readonly node: NodeName }
 
 export type Fault =
   /** After its upgrade it does not serve. */
@@ -322,8 +322,8 @@ export const checkers: GateCheckerMap<ToyCheck, FakeCluster> = {
     verdict(!cluster.node(node).running, cluster.node(node).running ? 'runs' : 'stopped', 'stopped'),
 }
 
-function verdict(well: boolean, saw: string, wanted: string): CheckVerdict {
-  return { well, saw, wanted }
+function verdict(passed: boolean, observed: string, expected: string): CheckVerdict {
+  return { passed, observed, expected }
 }
 
 /** As listed; or who leads goes last. */

@@ -9,13 +9,13 @@ import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
-const allServe = { ask: 'all-serve' } as const
+const allServe = { type: 'all-serve' } as const
 
 /** Runs one gate over these answers; the last one is repeated. */
 async function overAnswers(
   patience: Parameters<typeof gate>[2],
   answers: readonly (boolean | string | Error | CheckVerdict)[],
-  remedy?: Suggestion,
+  suggestion?: Suggestion,
 ) {
   const cluster = new FakeCluster(['m1'])
   const workstation = new Workstation(cluster)
@@ -24,18 +24,18 @@ async function overAnswers(
     const next = answers[Math.min(asked++, answers.length - 1)] ?? false
     if (next instanceof Error) throw next
     if (typeof next === 'object') return next
-    return { well: next === true, saw: String(next), wanted: 'true', ...(remedy && { remedy }) }
+    return { passed: next === true, observed: String(next), expected: 'true', ...(suggestion && { suggestion }) }
   }
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
   const outcome = await executePlan(plan(stage('only', gate('gate', allServe, patience))), 'run-1', ports)
   const journaled = workstation.told.flatMap(event =>
-    event.event === 'gate-unwell' || event.event === 'gate-passed' ? [`${event.event} ${event.verdict.saw}`] : [],
+    event.event === 'gate-unwell' || event.event === 'gate-passed' ? [`${event.event} ${event.verdict.observed}`] : [],
   )
   return { outcome, asked, journaled, seconds: cluster.clock.monotonic() / 1000 }
 }
 
 test('a verdict that only warns holds its gate for the whole time, and then lets it pass', async () => {
-  const verdict = { well: false, saw: 'a job is missing', wanted: '', onlyWarns: true } as const
+  const verdict = { passed: false, observed: 'a job is missing', expected: '', onlyWarns: true } as const
   expect(await overAnswers({ within: 60, every: 5, steady: 0 }, [verdict])).toMatchObject({
     outcome: { run: 'finished' },
     journaled: ['gate-unwell a job is missing', 'gate-passed a job is missing'],
@@ -44,8 +44,8 @@ test('a verdict that only warns holds its gate for the whole time, and then lets
 })
 
 test('a verdict can make the time limit longer, once', async () => {
-  const ending = { well: false, saw: 'a task is ending', wanted: '', extraSeconds: 100 }
-  const starting = { well: false, saw: 'its replacement is starting', wanted: '' }
+  const ending = { passed: false, observed: 'a task is ending', expected: '', extraSeconds: 100 }
+  const starting = { passed: false, observed: 'its replacement is starting', expected: '' }
   expect(await overAnswers({ within: 60, every: 5, steady: 0 }, [ending, ending, starting])).toMatchObject({
     outcome: { run: 'paused' },
     seconds: 160,
@@ -80,7 +80,7 @@ test('a gate before a step is told whether that step was tried before', async ()
         again?: boolean,
       ): Promise<CheckVerdict> => {
         told.push(again)
-        return { well: true, saw: '', wanted: '' }
+        return { passed: true, observed: '', expected: '' }
       },
     },
   })
@@ -117,13 +117,13 @@ test('a gate that stays unwell pauses the run when the time limit is over, sayin
 test('a remedy can let the gate pass: it names it', async () => {
   const { outcome } = await overAnswers({ within: 0 }, ['gone'], suggest`go on:  ${gateOverrideCommandTemplate}`)
 
-  expect(outcome).toMatchObject({ stop: { remedy: "go on:  dcosctl run resume --override gate --reason '…'" } })
+  expect(outcome).toMatchObject({ stop: { suggestion: "go on:  dcosctl run resume --override gate --reason '…'" } })
 })
 
 test('a remedy keeps the name of a node that has GATE in it', async () => {
-  const remedy = 'look:  dcosctl node exec GATEWAY1 -- uptime'
+  const suggestion = 'look:  dcosctl node exec GATEWAY1 -- uptime'
 
-  expect((await overAnswers({ within: 0 }, ['gone'], remedy)).outcome).toMatchObject({ stop: { remedy } })
+  expect((await overAnswers({ within: 0 }, ['gone'], suggestion)).outcome).toMatchObject({ stop: { suggestion } })
 })
 
 test('it journals what it sees only when that changes', async () => {
@@ -180,7 +180,7 @@ test('a laptop that slept through all patience does not pause at its first look'
   let asked = 0
   const answer = async (): Promise<CheckVerdict> => {
     if (++asked === 2) cluster.clock.suspendInNextSleep(3 * 3600)
-    return { well: asked === 5, saw: 'the network is not up yet', wanted: 'well' }
+    return { passed: asked === 5, observed: 'the network is not up yet', expected: 'well' }
   }
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
 
@@ -207,7 +207,7 @@ test('an override lets a gate pass, by name; what it saw stays in the journal', 
   expect(disk).toContainEqual({
     event: 'gate-passed',
     part: 'm2/serves',
-    verdict: { well: false, saw: 'm2 does not serve', wanted: 'm2 serves' },
+    verdict: { passed: false, observed: 'm2 does not serve', expected: 'm2 serves' },
   })
   expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'm3/others-serve' } })
   expect(cluster.upgrades).toEqual(['m2'])
@@ -218,12 +218,12 @@ test.each([
   ['for one gate', atThisGate(['m1 is absent']), 'paused'],
 ])('after an override of a failure that is named %s, a later gate finds the same', async (_, names, run) => {
   const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
-  const absent = async () => ({ well: false, saw: 'no', wanted: 'yes', ...names })
+  const absent = async () => ({ passed: false, observed: 'no', expected: 'yes', ...names })
   const drive = () => {
     const { ports } = new Workstation(cluster, disk)
     return { ...ports, checkers: { ...ports.checkers, 'all-serve': absent, serves: absent } }
   }
-  const gates = plan(stage('only', gate('first', allServe), gate('later', { ask: 'serves', node: 'm1' })))
+  const gates = plan(stage('only', gate('first', allServe), gate('later', { type: 'serves', node: 'm1' })))
   await executePlan(gates, 'r1', drive())
   disk.push({ event: 'overridden', part: 'first', by: 'ann', reason: 'known' })
 
@@ -244,7 +244,7 @@ test.each([
     ...ports,
     checkers: {
       ...ports.checkers,
-      'all-serve': async () => ({ well: false, saw: 'jobs', wanted: 'none', ...atThisGate(names) }),
+      'all-serve': async () => ({ passed: false, observed: 'jobs', expected: 'none', ...atThisGate(names) }),
     },
   })
   const only = plan(stage('only', gate('gate', allServe)))
@@ -262,9 +262,9 @@ test.each([
   ['2 tasks run', '2 tasks run', 'finished'],
 ])('an override of a pause without names, "%s", then finds "%s": the run is %s', async (first, later, run) => {
   const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
-  const seeing = ({ ports }: Workstation, saw: string) => ({
+  const seeing = ({ ports }: Workstation, observed: string) => ({
     ...ports,
-    checkers: { ...ports.checkers, 'all-serve': async () => ({ well: false, saw, wanted: 'well' }) },
+    checkers: { ...ports.checkers, 'all-serve': async () => ({ passed: false, observed, expected: 'well' }) },
   })
   await executePlan(plan(stage('only', gate('gate', allServe))), 'run-1', seeing(new Workstation(cluster, disk), first))
   disk.push({ event: 'overridden', part: 'gate', by: 'operator', reason: 'known' })
@@ -276,7 +276,12 @@ test.each([
 test('the journal has the last names that a gate has found, although its text stays the same', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
   let asked = 0
-  const answer = async () => ({ well: false, saw: 'a and 1 more', wanted: '', differences: ['a', `b${++asked}`] })
+  const answer = async () => ({
+    passed: false,
+    observed: 'a and 1 more',
+    expected: '',
+    differences: ['a', `b${++asked}`],
+  })
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
 
   await executePlan(plan(stage('only', gate('gate', allServe, { within: 20, every: 10 }))), 'run-1', ports)
@@ -290,7 +295,7 @@ test.each<[string, (poll: number) => string[], string, number]>([
   ['each goes in time, and there is always a next one', poll => [`task ${Math.floor(poll / 4)}`], 'finished', 80],
   ['one lasts among those that go', poll => ['a', `task ${poll}`], 'paused', 60],
 ])('differences that may come and go, of which %s', async (_, name, run, seconds) => {
-  const verdict = { well: false, saw: 'lacks', wanted: '', mayFlap: true } as const
+  const verdict = { passed: false, observed: 'lacks', expected: '', mayFlap: true } as const
   const answers = Array.from({ length: 100 }, (_, poll) => ({ ...verdict, differences: name(poll) }))
 
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
@@ -303,8 +308,8 @@ test.each<[string, (poll: number) => string[], string, number]>([
 ])('differences that must go, and follow each other: %s', async (_, name, run, seconds) => {
   const answers = Array.from({ length: 100 }, (_, poll) => name(poll)).map(differences =>
     differences.length > 0
-      ? { well: false, saw: 'lacks', wanted: '', differences }
-      : { well: true, saw: '', wanted: '' },
+      ? { passed: false, observed: 'lacks', expected: '', differences }
+      : { passed: true, observed: '', expected: '' },
   )
 
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
@@ -328,7 +333,7 @@ test('a master that failed untouched gets its turn while another one has had its
       ...workstation.ports,
       checkers: {
         ...workstation.ports.checkers,
-        'all-serve': async () => ({ well: healthyPolls-- > 0, saw: '', wanted: '' }),
+        'all-serve': async () => ({ passed: healthyPolls-- > 0, observed: '', expected: '' }),
       },
       choose: async (_: unknown, { candidates }: { candidates: readonly string[] }) =>
         ++choices > 50
@@ -347,7 +352,9 @@ test('a master that failed untouched gets its turn while another one has had its
 
 test('a final verdict does not wait out the time limit', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
-  const answer = vi.fn(async (): Promise<CheckVerdict> => ({ well: false, saw: 'gone', wanted: '', isFinal: true }))
+  const answer = vi.fn(
+    async (): Promise<CheckVerdict> => ({ passed: false, observed: 'gone', expected: '', isFinal: true }),
+  )
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
 
   const outcome = await executePlan(plan(stage('only', gate('gate', allServe, { within: 600 }))), 'run-1', ports)
@@ -367,12 +374,12 @@ test('an override of another gate does not let this one pass', async () => {
 
 test('an override does not let another gate pass that has found the same', async () => {
   const [cluster, disk] = [new FakeCluster(['m1']), [] as Disk]
-  const never = async () => ({ well: false, saw: 'no', wanted: 'yes' })
+  const never = async () => ({ passed: false, observed: 'no', expected: 'yes' })
   const drive = (failing: object) => {
     const { ports } = new Workstation(cluster, disk)
     return { ...ports, checkers: { ...ports.checkers, ...failing } }
   }
-  const gates = plan(stage('only', gate('one', allServe), gate('other', { ask: 'serves', node: 'm1' })))
+  const gates = plan(stage('only', gate('one', allServe), gate('other', { type: 'serves', node: 'm1' })))
   await executePlan(gates, 'r1', drive({ serves: never }))
   disk.push({ event: 'overridden', part: 'other', by: 'ann', reason: 'known' })
 
@@ -399,7 +406,7 @@ test('on resume, gates in front of what is finished are not asked, those after i
   expect(second.told.flatMap(event => (event.event === 'gate-passed' ? [event.part] : []))).toEqual(['after'])
 })
 
-const lacks = { well: false, saw: 'lacks', wanted: '', differences: ['a'], mayFlap: true } as const
+const lacks = { passed: false, observed: 'lacks', expected: '', differences: ['a'], mayFlap: true } as const
 const election = new Error('no leader')
 
 test.each([

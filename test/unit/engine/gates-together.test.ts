@@ -14,9 +14,9 @@ function fourGates(isWell: (gate: string, second: number) => boolean, { steady =
   const disk: Disk = []
   const seconds = () => cluster.clock.monotonic() / 1000
   const answer = async ({ node }: { readonly node: string }): Promise<CheckVerdict> => ({
-    well: isWell(node, seconds()),
-    saw: node,
-    wanted: '',
+    passed: isWell(node, seconds()),
+    observed: node,
+    expected: '',
   })
   const portsOf = ({ ports }: Workstation): Workstation['ports'] => ({
     ...ports,
@@ -24,7 +24,7 @@ function fourGates(isWell: (gate: string, second: number) => boolean, { steady =
   })
   const first = new Workstation(cluster, disk)
   const gates = names.map(node => ({
-    ...gate(node, { ask: 'others-serve', node }, { within: 60, every: 5, steady }),
+    ...gate(node, { type: 'others-serve', node }, { within: 60, every: 5, steady }),
     ...(lastGuards && node === 'd' && { guardsRollout: true as const }),
   }))
   return {
@@ -52,14 +52,14 @@ test('a gate that has passed journals a warning that it finds while another one 
   const answer = async ({ node }: { readonly node: string }): Promise<CheckVerdict> => {
     const seconds = cluster.clock.monotonic() / 1000
     return {
-      well: node === 'a' || seconds >= 30,
-      saw: node,
-      wanted: '',
+      passed: node === 'a' || seconds >= 30,
+      observed: node,
+      expected: '',
       ...(seconds >= 10 && { warning: `of ${node}` }),
     }
   }
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'others-serve': answer } }
-  const waitFor = (node: string) => gate(node, { ask: 'others-serve', node }, { within: 60, every: 5, steady: 0 })
+  const waitFor = (node: string) => gate(node, { type: 'others-serve', node }, { within: 60, every: 5, steady: 0 })
 
   await executePlan(plan(stage('only', waitFor('a'), { ...waitFor('b'), guardsRollout: true })), 'run-1', ports)
 

@@ -5,7 +5,7 @@ import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage } from './plans.ts'
 import { Workstation } from './workstation.ts'
 
-const failing = (id: string) => gate(id, { ask: 'stopped', node: 'm1' }, { within: 0 })
+const failing = (id: string) => gate(id, { type: 'stopped', node: 'm1' }, { within: 0 })
 
 async function run(more: { readonly keepGoing?: true }) {
   const workstation = new Workstation(new FakeCluster(['m1']))

@@ -20,7 +20,7 @@ function setUp() {
   const membership = { findMissing: async () => facts.missing, findBehind: () => facts.behind() }
   const lanes = nodes.map(node => ({
     node,
-    parts: [gate(`${node}/gate`, { ask: node === 'a1' ? 'stopped' : 'serves', node }), note(node)],
+    parts: [gate(`${node}/gate`, { type: node === 'a1' ? 'stopped' : 'serves', node }), note(node)],
   }))
   const toRun = plan(stage('agents', rolling('agents', lanes, { canaries: 1, soak: 60, atMost: 2 })))
   const workstation = new Workstation(cluster, disk)
@@ -86,8 +86,8 @@ test('nodes that are behind stand in the journal, and a run that can not tell do
   facts.behind = () => Promise.reject(new Error('no master leads'))
 
   expect(await start()).toMatchObject({ run: 'paused', stop: { reason: expect.stringContaining('no master leads') } })
-  facts.behind = async () => [{ node: 'a9', saw: 'runs 1' }]
+  facts.behind = async () => [{ node: 'a9', observed: 'runs 1' }]
   await resume()
 
-  expect(workstation.state.status).toEqual({ is: 'finished', behind: [{ node: 'a9', saw: 'runs 1' }] })
+  expect(workstation.state.status).toEqual({ is: 'finished', behind: [{ node: 'a9', observed: 'runs 1' }] })
 })

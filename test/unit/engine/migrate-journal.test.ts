@@ -6,27 +6,27 @@ import { decodeJournal, encodeJournalRecord } from '../../../src/engine/journal.
 import { migrateEvent } from '../../../src/engine/migrate-journal.ts'
 import { everyPart } from '../../security/every-part.ts'
 
-const pausedWith = (remedy: Suggestion): RunEvent => ({
+const pausedWith = (suggestion: Suggestion): RunEvent => ({
   event: 'run-paused',
-  stop: { part: 'p', why: 'gate', reason: '', remedy },
+  stop: { part: 'p', why: 'gate', reason: '', suggestion },
 })
 
 test.each([
   ['a command', afterAbandoningRun(suggest`see why:  ls ${'a b'}`)],
   ['words that only look like one', 'a node said:  rm -r /'],
-])('a suggestion with %s is read as it was written', (_, remedy) => {
+])('a suggestion with %s is read as it was written', (_, suggestion) => {
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
-  const events: readonly RunEvent[] = [{ event: 'run-started', run: 'r', plan: everyPart, by }, pausedWith(remedy)]
+  const events: readonly RunEvent[] = [{ event: 'run-started', run: 'r', plan: everyPart, by }, pausedWith(suggestion)]
   const lines = events.map((event, index) => encodeJournalRecord({ seq: index + 1, at: '', event }))
 
   const read = decodeJournal(Buffer.from(lines.join('')), 'journal').records[1]?.event
 
-  expect(read && 'stop' in read && toSuggestionValue(read.stop.remedy ?? '')).toEqual(toSuggestionValue(remedy))
+  expect(read && 'stop' in read && toSuggestionValue(read.stop.suggestion ?? '')).toEqual(toSuggestionValue(suggestion))
 })
 
 test("an older release's suggestion gets its command back", () => {
   expect(migrateEvent(pausedWith("see why:  ls 'a b'"))).toMatchObject({
-    stop: { remedy: { text: 'see why:', args: ['ls', "'a b'"] } },
+    stop: { suggestion: { text: 'see why:', args: ['ls', "'a b'"] } },
   })
 })
 

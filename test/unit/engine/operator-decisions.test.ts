@@ -42,7 +42,7 @@ test.for([
 ] as const)('a gate without an override has one for a suspicion; still unproven: %s', async ([isUnproven, run]) => {
   const disk: Disk = []
   const workstation = new Workstation(new FakeCluster(['m1']), disk)
-  const failure = { well: false, saw: 'a log may be missing', wanted: '' } as const
+  const failure = { passed: false, observed: 'a log may be missing', expected: '' } as const
   const portsFor = (verdict: CheckVerdict) => ({
     ...workstation.ports,
     checkers: { ...workstation.ports.checkers, serves: async () => verdict },

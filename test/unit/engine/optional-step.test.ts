@@ -10,7 +10,7 @@ import { gate, note, plan, stage, upgrade } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
 
 const toRun = plan(
-  stage('masters', upgrade('m1'), gate('guard', { ask: 'serves', node: 'm1' })),
+  stage('masters', upgrade('m1'), gate('guard', { type: 'serves', node: 'm1' })),
   stage('backup', { ...note('extra'), optional: true }),
   stage('agents', upgrade('a1')),
 )

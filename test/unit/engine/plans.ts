@@ -21,33 +21,33 @@ type ToyLanePart = LanePart<Toy, ToyCheck>
 const patience: GateTiming = { within: 300, every: 10, steady: 0 }
 
 export function step(id: string, action: Toy): Step<Toy> {
-  return { kind: 'step', id, title: `${action.do} (${id})`, action }
+  return { kind: 'step', id, title: `${action.type} (${id})`, action }
 }
 
 export function gate(id: string, check: ToyCheck, change: Partial<GateTiming> = {}): Gate<ToyCheck> {
-  return { kind: 'gate', id, title: `${check.ask} (${id})`, check, patience: { ...patience, ...change } }
+  return { kind: 'gate', id, title: `${check.type} (${id})`, check, patience: { ...patience, ...change } }
 }
 
-export const note = (text: string): Step<Toy> => step(`note/${text}`, { do: 'note', text })
-export const upgrade = (node: NodeName): Step<Toy> => step(`${node}/upgrade`, { do: 'upgrade', node, to: '2' })
-export const serves = (node: NodeName): Gate<ToyCheck> => gate(`${node}/serves`, { ask: 'serves', node })
-const othersServe = (node: NodeName): Gate<ToyCheck> => gate(`${node}/others-serve`, { ask: 'others-serve', node })
+export const note = (text: string): Step<Toy> => step(`note/${text}`, { type: 'note', text })
+export const upgrade = (node: NodeName): Step<Toy> => step(`${node}/upgrade`, { type: 'upgrade', node, to: '2' })
+export const serves = (node: NodeName): Gate<ToyCheck> => gate(`${node}/serves`, { type: 'serves', node })
+const othersServe = (node: NodeName): Gate<ToyCheck> => gate(`${node}/others-serve`, { type: 'others-serve', node })
 
 /** While its service is stopped, the node is copied. */
 export function whileStopped(
   node: NodeName,
   parts: readonly (Step<Toy> | Gate<ToyCheck>)[] = [
-    gate(`${node}/stopped`, { ask: 'stopped', node }),
-    step(`${node}/copy`, { do: 'copy', node }),
+    gate(`${node}/stopped`, { type: 'stopped', node }),
+    step(`${node}/copy`, { type: 'copy', node }),
   ],
 ): Extract<ToyLanePart, { kind: 'during' }> {
   return {
     kind: 'during',
     id: `${node}/while-stopped`,
     title: `while ${node} is stopped`,
-    open: step(`${node}/stop`, { do: 'stop', node }),
+    open: step(`${node}/stop`, { type: 'stop', node }),
     parts,
-    close: step(`${node}/start`, { do: 'start', node }),
+    close: step(`${node}/start`, { type: 'start', node }),
   }
 }
 
@@ -97,7 +97,7 @@ export function plan(...stages: readonly Stage<Toy, ToyCheck>[]): ToyPlan {
 /** The masters one at a time, who leads goes last. */
 export function upgradeOf(...nodes: readonly NodeName[]): ToyPlan {
   return plan(
-    stage('well', gate('all-serve', { ask: 'all-serve' })),
+    stage('well', gate('all-serve', { type: 'all-serve' })),
     stage('masters', rolling('masters', nodes.map(carefulLane), { order: 'by-rank' })),
   )
 }

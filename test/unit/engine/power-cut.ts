@@ -162,9 +162,9 @@ function leftUndone({ stages }: ToyPlan, cluster: FakeCluster): string[] {
     if (part.kind === 'during') for (const inner of part.parts) walk(inner)
     if (part.kind !== 'step') return
     const { action } = part
-    if (action.do === 'upgrade') want(cluster.node(action.node).version === action.to, part.id)
-    if (action.do === 'copy') want(cluster.node(action.node).copies === 1, part.id)
-    if (action.do === 'note') want(cluster.notes.includes(action.text), part.id)
+    if (action.type === 'upgrade') want(cluster.node(action.node).version === action.to, part.id)
+    if (action.type === 'copy') want(cluster.node(action.node).copies === 1, part.id)
+    if (action.type === 'note') want(cluster.notes.includes(action.text), part.id)
   }
   for (const { parts } of stages) for (const part of parts) walk(part)
   return wrong
@@ -208,7 +208,7 @@ function misreportedData(plan: ToyPlan, cluster: FakeCluster, disk: readonly Run
   const state = replayRunEvents(disk)
   return listTopLevelParts(plan).flatMap(part => {
     const copy = part.kind === 'during' && part.parts.find(inner => inner.kind === 'step')
-    if (!state || !copy || copy.action.do !== 'copy') return []
+    if (!state || !copy || copy.action.type !== 'copy') return []
     const isDone = cluster.node(copy.action.node).copies > 0
     return isRestored(state, part, copy.id) === isDone
       ? []

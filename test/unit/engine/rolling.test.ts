@@ -61,9 +61,9 @@ test('when the leader moves the order adapts, with the reason in the journal', a
 
   expect(cluster.upgrades).toEqual(['m1', 'm3', 'm2'])
   expect(workstation.state.rollings.get('masters')?.choices).toEqual([
-    { node: 'm1', because: 'leads nothing' },
-    { node: 'm3', because: 'leads nothing' },
-    { node: 'm2', because: 'leads' },
+    { node: 'm1', reason: 'leads nothing' },
+    { node: 'm3', reason: 'leads nothing' },
+    { node: 'm2', reason: 'leads' },
   ])
 })
 

@@ -3,7 +3,7 @@
 import { carefulLane, gate, note, plan, rolling, serves, stage, step, upgrade, whileStopped } from './plans.ts'
 import type { Scenario } from './power-cut.ts'
 
-const allServe = (id: string) => gate(id, { ask: 'all-serve' })
+const allServe = (id: string) => gate(id, { type: 'all-serve' })
 
 export const stepsAndGates: Scenario = {
   name: 'steps and gates over three stages',
@@ -23,7 +23,7 @@ export const during: Scenario = {
       'copy',
       allServe('before'),
       whileStopped('m1'),
-      gate('after', { ask: 'all-serve' }, { steady: 20 }),
+      gate('after', { type: 'all-serve' }, { steady: 20 }),
       note('copied'),
     ),
   ),
@@ -70,15 +70,15 @@ export const everything: Scenario = {
         ['m1', 'm2', 'm3'].map(node => ({
           node,
           parts: [
-            gate(`${node}/others-serve`, { ask: 'others-serve', node }),
+            gate(`${node}/others-serve`, { type: 'others-serve', node }),
             {
               ...whileStopped(node, [
-                gate(`${node}/really-stopped`, { ask: 'stopped', node }),
-                step(`${node}/upgrade`, { do: 'upgrade', node, to: '2' }),
+                gate(`${node}/really-stopped`, { type: 'stopped', node }),
+                step(`${node}/upgrade`, { type: 'upgrade', node, to: '2' }),
               ]),
               id: `${node}/while-upgraded`,
-              open: step(`${node}/stop-again`, { do: 'stop', node }),
-              close: step(`${node}/start-again`, { do: 'start', node }),
+              open: step(`${node}/stop-again`, { type: 'stop', node }),
+              close: step(`${node}/start-again`, { type: 'start', node }),
             },
             serves(node),
           ],

@@ -127,7 +127,7 @@ test('a run that has nobody to wait for ends as failed, with everything brought 
   const cluster = new FakeCluster(['m1'])
   cluster.fault('m1', 'script-fails')
   const backup: ToyPlan = {
-    ...plan(stage('only', whileStopped('m1', [step('m1/other', { do: 'upgrade', node: 'm1', to: '2' })]))),
+    ...plan(stage('only', whileStopped('m1', [step('m1/other', { type: 'upgrade', node: 'm1', to: '2' })]))),
     onFailure: 'end',
   }
   const workstation = new Workstation(cluster)
@@ -142,7 +142,7 @@ test('a run with an action this dcosctl does not know is not gone on with, and s
   const workstation = new Workstation(cluster)
   cluster.fault('m1', 'script-fails')
   await workstation.execute(oneUpgrade)
-  const reinstall = { ...upgrade('m1'), action: { do: 'reinstall' } }
+  const reinstall = { ...upgrade('m1'), action: { type: 'reinstall' } }
   const later = { ...oneUpgrade, stages: [{ id: 'only', title: 'only', parts: [reinstall] }] }
 
   await expect(executeResumedRun({ ...workstation.state, plan: later }, workstation.ports)).rejects.toThrow(

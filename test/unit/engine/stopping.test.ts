@@ -98,7 +98,7 @@ describe('the journal', () => {
 })
 
 describe('a during', () => {
-  const whileM1 = plan(stage('only', whileStopped('m1', [step('m1/other', { do: 'upgrade', node: 'm1', to: '2' })])))
+  const whileM1 = plan(stage('only', whileStopped('m1', [step('m1/other', { type: 'upgrade', node: 'm1', to: '2' })])))
 
   test('is brought back when something inside fails', async () => {
     const cluster = new FakeCluster(['m1'])

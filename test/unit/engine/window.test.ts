@@ -132,14 +132,14 @@ test.each(['begun a1/upgrade', 'ask others-serve a2'])('if time gets short at "%
 test('a second try, which may only repeat a gate, does not say how long a node takes', () => {
   const times = createTimeLeftEstimator()
   const at = (seconds: number, node = 'a1') => ({ rolling: 'agents', node, at: new Date(seconds * 1000).toISOString() })
-  times.handleEvent({ event: 'lane-started', because: '', ...at(0) })
+  times.handleEvent({ event: 'lane-started', reason: '', ...at(0) })
   times.handleEvent({ event: 'lane-stopped', stop: { part: 'a1', why: 'gate', reason: '' }, ...at(600) })
   const estimate = times.getSlowestSeconds('agents')
-  times.handleEvent({ event: 'lane-started', because: '', ...at(700) })
+  times.handleEvent({ event: 'lane-started', reason: '', ...at(700) })
   times.handleEvent({ event: 'lane-finished', ...at(702) })
   expect(times.getSlowestSeconds('agents')).toBe(estimate)
 
-  times.handleEvent({ event: 'lane-started', because: '', ...at(800, 'a2') })
+  times.handleEvent({ event: 'lane-started', reason: '', ...at(800, 'a2') })
   times.handleEvent({ event: 'lane-finished', ...at(1100, 'a2') })
   expect(times.getSlowestSeconds('agents')).toBe(300)
 })

@@ -186,7 +186,7 @@ export class Workstation {
 
   private checkers(): GateCheckerMap<ToyCheck, FakeCluster> {
     const asked = async (check: ToyCheck): Promise<void> =>
-      this.point('node' in check ? `ask ${check.ask} ${check.node}` : `ask ${check.ask}`)
+      this.point('node' in check ? `ask ${check.type} ${check.node}` : `ask ${check.type}`)
     return {
       serves: async (check, ctx, signal) => asked(check).then(() => checkers.serves(check, ctx, signal)),
       'others-serve': async (check, ctx, signal) =>

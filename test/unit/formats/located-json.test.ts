@@ -15,7 +15,7 @@ test('reads what JSON.parse reads, and finds each value again', async () => {
     fc.property(fc.dictionary(fc.string(), fc.jsonValue()), value => {
       const text = JSON.stringify(value, null, 2)
       const located = parseJsonWithLocations(text)
-      if ('problems' in located) throw new Error(located.problems[0]?.says)
+      if ('problems' in located) throw new Error(located.problems[0]?.message)
 
       expect(located.value).toEqual(JSON.parse(text))
       for (const [name, inner] of Object.entries(value)) {
@@ -53,7 +53,7 @@ test('finding every value of a large list and a large object takes linear work',
   const names = Array.from({ length: 5000 }, (_, at) => `name${at}`)
   const text = JSON.stringify({ list: names, object: Object.fromEntries(names.map(name => [name, 1])) }, null, 1)
   const located = parseJsonWithLocations(text)
-  if ('problems' in located) throw new Error(located.problems[0]?.says)
+  if ('problems' in located) throw new Error(located.problems[0]?.message)
 
   const { result, steps } = await countWork(() =>
     names.map((name, at) => [located.lineOf(['list', at]), located.lineOf(['object', name])]),
@@ -74,6 +74,6 @@ test.each([
   ['['.repeat(1_000_000), 1, 'there are more than 200 levels of brackets'],
   ['', 1, 'it is empty'],
   ['[1,', 1, 'the file ends where a value is missing'],
-])('%.20s… is refused with a line and a reason', (text, line, says) => {
-  expect(mistakeIn(text)).toEqual([{ line, says }])
+])('%.20s… is refused with a line and a reason', (text, line, message) => {
+  expect(mistakeIn(text)).toEqual([{ line, message }])
 })

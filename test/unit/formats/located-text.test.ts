@@ -12,7 +12,7 @@ describe.each([
     '%s is refused with its line, since the tag would be dropped',
     value => {
       expect(parseValue(value)).toEqual({
-        problems: [{ line: 2, says: 'a value begins with !, which YAML takes for a tag; put the value in quotes' }],
+        problems: [{ line: 2, message: 'a value begins with !, which YAML takes for a tag; put the value in quotes' }],
       })
     },
   )
@@ -43,7 +43,7 @@ describe.each([
   ])('the error for %s names its line, and does not quote it', value => {
     const result = parseValue(value)
 
-    expect(result).toMatchObject({ problems: expect.arrayContaining([{ line: 2, says: expect.any(String) }]) })
+    expect(result).toMatchObject({ problems: expect.arrayContaining([{ line: 2, message: expect.any(String) }]) })
     expect(JSON.stringify(result)).not.toContain('Zq7')
   })
 

@@ -121,7 +121,7 @@ const noQuorum = {
   agents: down,
   apps: down,
 }
-const paused = { run: { says: 'The upgrade is paused.', next: ['continue it:  dcosctl run resume'] } }
+const paused = { run: { message: 'The upgrade is paused.', next: ['continue it:  dcosctl run resume'] } }
 const monday = new Date('2026-11-23T05:00:00Z')
 const oldId = { id: 'S1', since: '2026-11-20T04:00:00Z', host: { node: 'a2', address: '127.0.0.22' }, newId: 'S7' }
 
@@ -142,7 +142,7 @@ const crashingDns = {
 }
 const taskFailure = { appId: '/web', agentId: 'S1', host: 'a1', time: '2026-11-20T04:58:00Z', message: 'no such image' }
 
-const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
+const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, message: string, next: string]> = {
   run: [paused, 'is paused', 'dcosctl run resume'],
   'unit-failing': [
     nodes({ m1: host({ failingUnits: [crashingDns] }), m3: host({ failingUnits: [crashingDns] }) }),
@@ -155,7 +155,10 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'systemctl status dcos-net',
   ],
   'zookeeper-tls': [
-    zookeeperOfM2({ seconds: 10 }, { trouble: "ZooKeeper on m2 can't be asked: not trusted", remedy: 'name the CA' }),
+    zookeeperOfM2(
+      { seconds: 10 },
+      { trouble: "ZooKeeper on m2 can't be asked: not trusted", suggestion: 'name the CA' },
+    ),
     "ZooKeeper on m2 can't be asked: not trusted",
     'name the CA',
   ],
@@ -167,7 +170,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   'wrong-myid': [
     {
       ...zookeeperOfM2({ state: 'stopped' }),
-      memberFaults: new Map([['m2', { kind: 'myid', reason: 'its myid is 3, not 2', remedy: 'write 2' }]]),
+      memberFaults: new Map([['m2', { kind: 'myid', reason: 'its myid is 3, not 2', suggestion: 'write 2' }]]),
     },
     "m2 can't join the others: its myid is 3, not 2",
     'write 2\nthen restart it:  dcosctl node exec m2 --sudo -- systemctl restart',
@@ -178,7 +181,10 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     "raise Java's -Xmx on m1, m2 and m3",
   ],
   'no-offers': [
-    apps({ unhealthy: ['/web'], withoutOffers: [{ appId: '/web', why: '/web gets no offers', remedy: 'raise it' }] }),
+    apps({
+      unhealthy: ['/web'],
+      withoutOffers: [{ appId: '/web', why: '/web gets no offers', suggestion: 'raise it' }],
+    }),
     '/web gets no offers',
     'raise it',
   ],
@@ -273,7 +279,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'dcosctl restore latest --only replicated-log',
   ],
   'agent-refused': [
-    agents({ refusals: [{ node: 'a2', why: 'Mesos refuses a2', remedy: 'let it join' }] }),
+    agents({ refusals: [{ node: 'a2', why: 'Mesos refuses a2', suggestion: 'let it join' }] }),
     'Mesos refuses a2',
     'let it join',
   ],
@@ -299,14 +305,18 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
         volumeCount: 0,
         onDeactivated: [],
         waitingServices: ['/db'],
-        causes: [{ says: '/db waits.', next: ['start it empty'] }],
+        causes: [{ message: '/db waits.', next: ['start it empty'] }],
       },
     },
     '/db waits.',
     'start it empty',
   ],
   'check-failed': [
-    { failedChecks: [{ id: 'one-version', title: 'Same version', saw: 'a1 refuses the key', next: ['add the key'] }] },
+    {
+      failedChecks: [
+        { id: 'one-version', title: 'Same version', observed: 'a1 refuses the key', next: ['add the key'] },
+      ],
+    },
     'The check "Same version" fails: a1 refuses the key',
     'add the key',
   ],
@@ -318,7 +328,12 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     apps({
       services: {
         value: [
-          { name: 'kafka', state: 'unhealthy', says: 'a pod is down', next: [suggest`see:  dcosctl frameworks list`] },
+          {
+            name: 'kafka',
+            state: 'unhealthy',
+            message: 'a pod is down',
+            next: [suggest`see:  dcosctl frameworks list`],
+          },
         ],
       },
     }),
@@ -354,8 +369,8 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'm2 has 5 znodes fewer',
     'restore --only zookeeper --node m2',
   ],
-  'znodes-lost': [{ losses: { znodes: { says: 'down from 3095', next: ['see it'] } } }, 'down from 3095', 'see it'],
-  'jobs-lost': [{ losses: { jobs: { says: 'down from 4', next: ['see it'] } } }, 'down from 4', 'see it'],
+  'znodes-lost': [{ losses: { znodes: { message: 'down from 3095', next: ['see it'] } } }, 'down from 3095', 'see it'],
+  'jobs-lost': [{ losses: { jobs: { message: 'down from 4', next: ['see it'] } } }, 'down from 4', 'see it'],
   'backup-shrunk': [
     {
       backup: {
@@ -407,14 +422,14 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'dcosctl upgrade',
   ],
   'backup-lost': [
-    { stores: { value: [{ name: 'main', problem: { kind: 'lost', says: 'Is it mounted?', next: ['mount it'] } }] } },
+    { stores: { value: [{ name: 'main', problem: { kind: 'lost', message: 'Is it mounted?', next: ['mount it'] } }] } },
     'Is it mounted?',
     'mount it',
   ],
   'copy-missing': [
     {
       stores: {
-        value: [{ name: 'offsite', problem: { kind: 'unreachable', says: 'No bucket', next: ['create it'] } }],
+        value: [{ name: 'offsite', problem: { kind: 'unreachable', message: 'No bucket', next: ['create it'] } }],
       },
     },
     'No bucket',
@@ -435,8 +450,8 @@ test('every row has an example', () => {
   expect(new Set(Object.keys(examples))).toEqual(allDiagnosisRuleIds)
 })
 
-test.each(Object.entries(examples))('%s is the one cause of all its symptoms', (id, [evidence, says, suggests]) => {
-  expect(causes(evidence)).toMatchObject([{ id, says: expect.stringContaining(says) }])
+test.each(Object.entries(examples))('%s is the one cause of all its symptoms', (id, [evidence, message, suggests]) => {
+  expect(causes(evidence)).toMatchObject([{ id, message: expect.stringContaining(message) }])
   expect(next(evidence)).toContain(suggests)
 })
 
@@ -598,7 +613,8 @@ test('a crash loop is never "wait a minute", even while the process runs', () =>
 
   expect(causes(evidence)).toMatchObject([
     {
-      says: 'The Mesos agent on a1 ended 28 times, last 5 s ago (signal ABRT), and systemd starts it again: "Failed to fetch".',
+      message:
+        'The Mesos agent on a1 ended 28 times, last 5 s ago (signal ABRT), and systemd starts it again: "Failed to fetch".',
     },
   ])
   expect(next(evidence)).not.toContain('wait')
@@ -615,7 +631,7 @@ test('masters that fail in turn are one cause, which says that none leads', () =
   expect(causes(evidence)).toMatchObject([
     {
       nodes: ['m1', 'm3'],
-      says: expect.stringMatching(/^The Mesos master on m1 and m3 ended 2 times.* No Mesos master leads\.$/),
+      message: expect.stringMatching(/^The Mesos master on m1 and m3 ended 2 times.* No Mesos master leads\.$/),
     },
   ])
 })
@@ -624,15 +640,17 @@ test('the same refused login on all masters is said once', () => {
   const refusal = (node: string) => ({ trouble: `the login on ${node} ended: expired`, noLogin: ['renew it'] })
 
   expect(causes(nodes({ m1: refusal('m1'), m2: refusal('m2'), m3: refusal('m3') }))).toMatchObject([
-    { says: 'The login on m1, m2, m3 ended: expired.' },
+    { message: 'The login on m1, m2, m3 ended: expired.' },
   ])
 })
 
 test('an agent of the cluster file that Mesos does not list is diagnosed', () => {
   const shutDown = host({}, { service: 'agent', ...exit(28, 'Machine is `DOWN`') })
 
-  expect(causes({ ...agents({ missing: ['a2'] }), ...nodes({ a2: shutDown }) })[0]?.says).toContain('Machine is `DOWN`')
-  expect(causes(agents({ missing: ['a2'] }))[0]?.says).toBe('a2 is in the cluster file, but Mesos does not list it.')
+  expect(causes({ ...agents({ missing: ['a2'] }), ...nodes({ a2: shutDown }) })[0]?.message).toContain(
+    'Machine is `DOWN`',
+  )
+  expect(causes(agents({ missing: ['a2'] }))[0]?.message).toBe('a2 is in the cluster file, but Mesos does not list it.')
 })
 
 test('a disconnected framework is a cause only while it has tasks', () => {
@@ -683,7 +701,7 @@ test('only what a paused run may have stopped is left out, with all that waits f
 
 test('no cause leads to `dcosctl check`, which would lead back', () => {
   for (const [evidence] of Object.values(examples)) expect(next(evidence)).not.toMatch(/dcosctl check$/m)
-  expect(next({ run: { says: 'Paused.', next: [suggest`find out more:  dcosctl check`, 'resume'] } })).toBe('resume')
+  expect(next({ run: { message: 'Paused.', next: [suggest`find out more:  dcosctl check`, 'resume'] } })).toBe('resume')
 })
 
 test('what a paused restore or recovery is repairing is no cause', () => {
@@ -723,7 +741,7 @@ test('a disk without inodes is not called full, whoever uses it', () => {
       m2: host({ fullDisks: [{ mount: '/var', lacksInodes: true, hasZookeeper, foreignFiles: [] }] }),
     })
 
-    expect(causes(evidence)).toMatchObject([{ says: expect.stringContaining('/var on m2 has no inodes left') }])
+    expect(causes(evidence)).toMatchObject([{ message: expect.stringContaining('/var on m2 has no inodes left') }])
     expect(next(evidence)).toContain('du -x --inodes')
   }
 })
@@ -757,7 +775,7 @@ test.each([
 })
 
 test('a server that drops connections while it starts or ends is not taken for one with too many clients', () => {
-  const hangUp = { trouble: 'it closes connections', hangsUp: true, remedy: 'restart its clients' } as const
+  const hangUp = { trouble: 'it closes connections', hangsUp: true, suggestion: 'restart its clients' } as const
   const idsOf = (unit: Partial<SystemdUnitDiagnostics>) => ids(zookeeperOfM2(unit, hangUp))
 
   expect(idsOf({ seconds: 3 })).toEqual(['starting'])
@@ -778,7 +796,9 @@ test('a full heap is named also while the server serves between two crashes', ()
 test('a deployment that waits for Mesos is not rolled back', () => {
   const stuck = { id: 'd1', since: '2026-11-19T14:07:00Z', apps: ['/web'], why: 'a quota', lastGoodBackup: 'OLD' }
 
-  expect(next(apps({ stuck: [{ ...stuck, remedy: 'raise it' }] }))).toBe('raise it\nthen look again:  dcosctl status')
+  expect(next(apps({ stuck: [{ ...stuck, suggestion: 'raise it' }] }))).toBe(
+    'raise it\nthen look again:  dcosctl status',
+  )
 })
 
 test('an SDK service whose app is gone is first brought back, if there is a backup', () => {

@@ -77,7 +77,9 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'versions-replaced': { apps: [app({ id: '/web-next', labels: { DCOSCTL_REPLACES: '2026-12-01' } })] },
   'services-healthy': {
     apps: [app({ labels: { DCOS_COMMONS_API_VERSION: 'v1' } })],
-    sdkServices: [{ name: 'kafka', state: 'unhealthy', says: '2 of its 3 pods serve', next: ['see why in its logs'] }],
+    sdkServices: [
+      { name: 'kafka', state: 'unhealthy', message: '2 of its 3 pods serve', next: ['see why in its logs'] },
+    ],
   },
   'apps-placed': { queued: [{ appId: '/large', since: ago(11), waits: 'for-offers' }] },
   'apps-stay-up': { queued: [{ appId: '/loop', since: ago(1), waits: 'after-failures' }] },
@@ -95,12 +97,12 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
       ],
     }),
   },
-  'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', says: 'gone', next: ['mount it'] } }] },
+  'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', message: 'gone', next: ['mount it'] } }] },
   'backup-copied': {
-    stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', says: 'old', next: ['copy'] } }],
+    stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', message: 'old', next: ['copy'] } }],
   },
   'backup-schedule': { nightly: { cron: '0 2 * * *', problems: ["it can't start"] } },
-  'backup-safe': { storeSafety: { saw: 's3://backups keeps no versions', remedy: 'switch on versioning' } },
+  'backup-safe': { storeSafety: { observed: 's3://backups keeps no versions', suggestion: 'switch on versioning' } },
   'backup-encrypted': { backup: manifestOf({ encryption: 'none' }) },
   'mesos-teardown': { flags: { authenticate_http_readwrite: 'false' }, mastersOpenWithoutLogin: ['m1'] },
   'exhibitor-open': { mastersOpenWithoutLogin: ['m2'] },
@@ -143,17 +145,17 @@ test('every check of the list has an example of what makes it fail', () => {
 test.each(checklist.map(check => [check.id, check] as const))('%s', async (id, { ask, limit }) => {
   const usual = limit?.usual ?? 0
   const past = [reading(1)]
-  expect(await ask(observed({ ...healthy, past }), usual)).toMatchObject({ well: true })
+  expect(await ask(observed({ ...healthy, past }), usual)).toMatchObject({ passed: true })
   const found = await ask(observed({ ...healthy, ...broken[id] }), usual)
-  expect(found.well).toBe(false)
-  expect(found.next?.[0] ?? found.remedy).toEqual(expect.stringMatching(/./))
-  expect(found.saw).not.toMatch(/undefined|NaN/)
+  expect(found.passed).toBe(false)
+  expect(found.next?.[0] ?? found.suggestion).toEqual(expect.stringMatching(/./))
+  expect(found.observed).not.toMatch(/undefined|NaN/)
 })
 
 const severityOf = async (id: string, seen: Partial<Seen>) => {
   const check = getHealthChecksForClusterKind('dcos').find(each => each.id === id)
   const found = await check?.ask(observed({ ...healthy, ...seen }), check.limit?.usual ?? 0)
-  return found?.well ? 'healthy' : (found?.severity ?? check?.severity)
+  return found?.passed ? 'healthy' : (found?.severity ?? check?.severity)
 }
 
 const gib = 1024 * 1024
@@ -253,5 +255,5 @@ test.each(checklist)('$id does not call healthy what nobody could measure', asyn
   const usual = await severityOf(id, {})
   const unmeasured = severity === 'note' || usual === 'note' ? ['note', 'warning'] : ['warning']
   const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : [usual]
-  expect(expected, finding.saw).toContain(finding.well ? 'healthy' : (finding.severity ?? severity))
+  expect(expected, finding.observed).toContain(finding.passed ? 'healthy' : (finding.severity ?? severity))
 })

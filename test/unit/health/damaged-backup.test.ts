@@ -29,7 +29,7 @@ async function adviceAfterLosing(objects: string[], appsNow: number) {
     backup: { value: await getBackupStatus(ctx, Promise.resolve([])) },
   }
   const [found] = dataLossRules.find(({ id }) => id === 'apps-lost')?.find(evidence as never, new Set()) ?? []
-  return [found?.says, ...(found?.next ?? [])].join('\n')
+  return [found?.message, ...(found?.next ?? [])].join('\n')
 }
 
 test.each([0, 4])(

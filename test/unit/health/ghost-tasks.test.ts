@@ -39,7 +39,7 @@ const finding = 'Marathon counts 2 running instances that Mesos does not have, a
 test('`check` fails, and names the app', async () => {
   const result = await check(clusterWith(toTask('pay', 1, 'TASK_KILLED', 600)))
 
-  expect(result).toMatchObject({ healthy: false, severity: 'error', saw: finding })
+  expect(result).toMatchObject({ healthy: false, severity: 'error', observed: finding })
   expect(result?.next).toEqual([expect.stringContaining('dcosctl node restart m1')])
 })
 
@@ -49,7 +49,7 @@ test('`status` names the app as the cause, and among the unhealthy ones, also du
 
   const { causes, apps } = await getClusterStatus(fake.ctx)
 
-  expect(causes).toContainEqual(expect.objectContaining({ id: 'tasks-missing', says: `${finding}.` }))
+  expect(causes).toContainEqual(expect.objectContaining({ id: 'tasks-missing', message: `${finding}.` }))
   expect('value' in apps && formatAppsSummary(apps.value)[0]).toContain('unhealthy: /pay')
 })
 
@@ -59,7 +59,7 @@ test("the containers of a pod don't make up for the lost tasks of an app", async
   const spec = { containers: names.map(name => ({ name })) }
   fake.marathon.pods = [{ id: '/pod', status: 'STABLE', spec, instances: [{ status: 'STABLE' }] }]
 
-  expect(await check(fake)).toMatchObject({ healthy: false, saw: finding })
+  expect(await check(fake)).toMatchObject({ healthy: false, observed: finding })
 })
 
 test('a task that has only just ended is no alarm, nor is one that Marathon sees running before Mesos lists that', async () => {

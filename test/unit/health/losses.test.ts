@@ -89,13 +89,13 @@ test.each<[string, Counted[], boolean]>([
 
 test('a doubtful backup is a warning in check and in status', async () => {
   const { ctx } = await withBackups(fakeContext().ctx, ...[20, 12, 7].map(jobs => ({ znodes: 3, jobs })))
-  const says = expect.stringContaining(`${nameOn(12)} is doubtful: it has 7 jobs, down from 20 in ${nameOn(10)}`)
+  const message = expect.stringContaining(`${nameOn(12)} is doubtful: it has 7 jobs, down from 20 in ${nameOn(10)}`)
 
   expect(await runHealthChecks(ctx, lossChecksOf(ctx))).toContainEqual(
-    expect.objectContaining({ id: 'backup-shrunk', healthy: false, severity: 'warning', saw: says }),
+    expect.objectContaining({ id: 'backup-shrunk', healthy: false, severity: 'warning', observed: message }),
   )
   expect(await getBackupStatus(ctx, Promise.resolve([]))).toMatchObject({
-    backupWarnings: expect.arrayContaining([says]),
+    backupWarnings: expect.arrayContaining([message]),
   })
 })
 
@@ -106,13 +106,13 @@ test.each<[DcosPlan['runbook'], number, boolean, string[]]>([
   ['restore-ensemble', 9000, true, []],
 ])(
   'the plan of %s after a backup of %i znodes warns of an open loss (store: %s)',
-  async (runbook, znodes, hasStore, says) => {
+  async (runbook, znodes, hasStore, message) => {
     const { ctx } = await withBackups(fakeEnsemble().ctx, { znodes })
     const store = hasStore ? ctx.store : () => Promise.reject(new Error('gone'))
 
     const { notes } = await addOpenLossNote({ ...ctx, store }, { runbook, notes: [] } as never)
 
-    expect(notes.map(({ text }) => text)).toEqual(says.map(text => expect.stringContaining(text)))
+    expect(notes.map(({ text }) => text)).toEqual(message.map(text => expect.stringContaining(text)))
   },
 )
 
@@ -141,14 +141,14 @@ test.each([
   onTestFinished(() => void vi.useRealTimers())
 
   const verdict = await backupFreshCheck(
-    { ask: 'backup-fresh', atMost: 3600 },
+    { type: 'backup-fresh', atMost: 3600 },
     ctx,
     AbortSignal.any([]),
     false,
     run as never,
   )
 
-  expect(verdict).toMatchObject({ well: true, saw: expect.stringContaining(nameOn(11)) })
+  expect(verdict).toMatchObject({ passed: true, observed: expect.stringContaining(nameOn(11)) })
 })
 
 test.each([

@@ -37,13 +37,17 @@ test.each(kinds)('status of %s names the odd member and its cure', async (_, ope
   const { causes, next } = await status()
 
   expect(causes).toContainEqual(
-    expect.objectContaining({ id: 'members-disagree', nodes: [odd], says: expect.stringContaining('5 znodes fewer') }),
+    expect.objectContaining({
+      id: 'members-disagree',
+      nodes: [odd],
+      message: expect.stringContaining('5 znodes fewer'),
+    }),
   )
   expect(next.join('\n')).toContain(`dcosctl restore --only zookeeper --node ${odd}`)
 })
 
 test.each(kinds)('a restore of %s raises no alarm', async (_, open) => {
-  const held = { says: 'A restore is under way.', run: { says: 'A restore is under way.', next: [] }, agents: [] }
+  const held = { message: 'A restore is under way.', run: { message: 'A restore is under way.', next: [] }, agents: [] }
   vi.mocked(getLockSummary).mockResolvedValue({ ...held, activeRunName: undefined })
 
   expect((await open().status()).causes.map(({ id }) => id)).not.toContain('members-disagree')

@@ -25,14 +25,14 @@ function withQuotaUsedUp(isDelayed: boolean, definition: object = {}): ClusterCo
 }
 
 const listAppCauses = async (ctx: ClusterContext) =>
-  (await getClusterStatus(ctx)).causes.filter(({ says }) => says.includes('/billing'))
+  (await getClusterStatus(ctx)).causes.filter(({ message }) => message.includes('/billing'))
 
 test('the quota is the cause, also in `check`', async () => {
   const ctx = withQuotaUsedUp(false)
 
-  expect(await listAppCauses(ctx)).toMatchObject([{ id: 'no-offers', says: expect.stringContaining(why) }])
+  expect(await listAppCauses(ctx)).toMatchObject([{ id: 'no-offers', message: expect.stringContaining(why) }])
   expect(await runHealthChecks(ctx, selectHealthChecks('apps-placed', false))).toMatchObject([
-    { healthy: false, saw: expect.stringContaining(why) },
+    { healthy: false, observed: expect.stringContaining(why) },
   ])
 })
 

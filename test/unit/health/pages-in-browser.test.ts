@@ -25,7 +25,7 @@ async function statusPage(): Promise<string> {
   const cause = {
     id: 'failing',
     nodes: ['a1'],
-    says: `The Mesos agent on a1 fails: "${quoted}".`,
+    message: `The Mesos agent on a1 fails: "${quoted}".`,
     next,
     explains: [],
     changes: [markup],
@@ -36,7 +36,7 @@ async function statusPage(): Promise<string> {
 async function reportPage(): Promise<string> {
   const plan = planOf(2)
   const by = { user: 'ops', host: 'desk', pid: 1, token: 1 }
-  const stop = { part: plan.stages[0]?.parts[0]?.id ?? '', why: 'gate', reason: quoted, remedy: markup } as const
+  const stop = { part: plan.stages[0]?.parts[0]?.id ?? '', why: 'gate', reason: quoted, suggestion: markup } as const
   const events: JournaledEvent[] = [
     { event: 'run-started', run: '2026-11-20T020000Z-7f3a', plan, by, at: '2026-11-20T02:00:00Z' },
     { event: 'run-paused', stop, at: '2026-11-20T02:05:00Z' },

@@ -32,12 +32,12 @@ test.each([
   ['closed', 'full=/var/lib', 'free space on m2'],
   ['closed', 'clock=Time is not synchronized / marked as bad by the kernel.', 'synchronize the clock of m2'],
   ['not-serving', '', 'ports 2888 and 3888'],
-] as const)('a server that is %s (%s) is neither restarted nor rebuilt', async (state, host, remedy) => {
+] as const)('a server that is %s (%s) is neither restarted nor rebuilt', async (state, host, suggestion) => {
   const fake = three()
   fake.node('m2').zookeeper = state
   fake.node('m2').hostSays = [host]
 
-  expect(await remedyOf(fake)).toContain(remedy)
+  expect(await remedyOf(fake)).toContain(suggestion)
   expect(await advice(fake)).toEqual([])
 })
 

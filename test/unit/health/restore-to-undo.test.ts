@@ -9,7 +9,7 @@ vi.mock('../../../src/engine/runs.ts', { spy: true })
 const deactivation = {
   kind: 'step',
   id: 'd',
-  action: { do: 'deactivate-agent', node: 'a1', id: 'S1', keepsVolumes: true },
+  action: { type: 'deactivate-agent', node: 'a1', id: 'S1', keepsVolumes: true },
 }
 const runOf = (runbook: string, daysAgo: number) =>
   ({

@@ -28,7 +28,7 @@ test('an election that ends in time is no finding', async () => {
 
   const [found] = await runHealthChecks(fake.ctx, asked, undefined, wait)
 
-  expect(found).toMatchObject({ healthy: true, saw: 'm2 leads' })
+  expect(found).toMatchObject({ healthy: true, observed: 'm2 leads' })
   expect(waits).toEqual([10, 10])
 })
 
@@ -37,14 +37,14 @@ test('a leader that stays away is one, and the finding says how long it was look
 
   const [found] = await runHealthChecks(fake.ctx, asked, undefined, wait)
 
-  expect(found).toMatchObject({ healthy: false, saw: 'no master is leading, 3 times in 20 s' })
+  expect(found).toMatchObject({ healthy: false, observed: 'no master is leading, 3 times in 20 s' })
   expect(waits).toEqual([10, 10])
 })
 
 test('who has no time for that gets the first answer', async () => {
   const { fake } = election(1)
   const [found] = await runHealthChecks(fake.ctx, asked)
-  expect(found).toMatchObject({ healthy: false, saw: 'no master is leading' })
+  expect(found).toMatchObject({ healthy: false, observed: 'no master is leading' })
 })
 
 test("ZooKeeper's queue is an alarm if it is long for a minute", () => {

@@ -105,10 +105,12 @@ test.each<[string, Situation, string]>([
   ['a pod that is no longer ready', { pods: 'ready sick ready' }, 'failed: data/db: 2 of its 3 pods serve'],
   ['a silent scheduler', { deploy: 'silent' }, 'unknown: data/db: '],
   ['the same beside a sick pod', { deploy: 'silent', pods: 'ready sick ready' }, 'failed: data/db: 2 of its 3 pods'],
-])('check of %s', async (_, situation, wanted) => {
+])('check of %s', async (_, situation, expected) => {
   const [result] = await runHealthChecks(clusterWith(situation), selectHealthChecks('services-healthy', false))
 
-  expect(`${result?.healthy ? 'healthy' : result?.unknown ? 'unknown' : 'failed'}: ${result?.saw}`).toContain(wanted)
+  expect(`${result?.healthy ? 'healthy' : result?.unknown ? 'unknown' : 'failed'}: ${result?.observed}`).toContain(
+    expected,
+  )
 })
 
 test('status names a service that lacks a pod, and how to see its plan', async () => {

@@ -180,7 +180,7 @@ export const healthy: Seen = {
   sdkServices: [],
   backup: manifestOf(),
   damagedBackups: [],
-  storeSafety: { saw: 's3://backups keeps versions of what is deleted' },
+  storeSafety: { observed: 's3://backups keeps versions of what is deleted' },
   stores: [{ name: 'main', newest: null, problem: null }],
   nightly: { cron: '0 2 * * *', problems: [] },
   mastersOpenWithoutLogin: [],
@@ -208,9 +208,9 @@ export function observed(seen: Seen): HealthCheckDataSource {
     fetchMntr: async () => ofEach(parseMntr(text.join(''))),
     fetchMetrics: async () => ofEach(metrics),
     compareOverlay: async () => ({
-      well: !seen.wrongOverlayOn,
-      saw: 'subnets',
-      wanted: 'its own',
+      passed: !seen.wrongOverlayOn,
+      observed: 'subnets',
+      expected: 'its own',
       isComplete: true,
       ...(seen.wrongOverlayOn && { node: seen.wrongOverlayOn }),
     }),
@@ -250,10 +250,12 @@ export function observed(seen: Seen): HealthCheckDataSource {
     past: seen.past,
     periodSeconds: 86_400,
     runGate: async check => {
-      if (check.ask === 'agents-registered') return { well: false, saw: 'a2 not active', wanted: '3 active' }
-      if (check.ask !== 'backup-fresh') throw new Error('gates have tests of their own')
-      const known = { saw: backup?.backup ?? 'no backup', wanted: `a backup at most ${check.atMost} s old` }
-      return backup ? { well: true, ...known } : { well: false, ...known, remedy: 'take a backup:  dcosctl backup' }
+      if (check.type === 'agents-registered') return { passed: false, observed: 'a2 not active', expected: '3 active' }
+      if (check.type !== 'backup-fresh') throw new Error('gates have tests of their own')
+      const known = { observed: backup?.backup ?? 'no backup', expected: `a backup at most ${check.atMost} s old` }
+      return backup
+        ? { passed: true, ...known }
+        : { passed: false, ...known, suggestion: 'take a backup:  dcosctl backup' }
     },
   }
 }

@@ -17,8 +17,8 @@ import { circumstances } from '../store/sample-backup.ts'
 const checklist = getHealthChecksForClusterKind('dcos').filter(({ overTime, onRequest }) => !overTime && !onRequest)
 
 const findings = async ({ ctx }: FakeContext) =>
-  (await runHealthChecks(ctx, checklist)).flatMap(({ id, healthy, severity, saw }) =>
-    healthy ? [] : [`${severity} ${id}: ${saw}`],
+  (await runHealthChecks(ctx, checklist)).flatMap(({ id, healthy, severity, observed }) =>
+    healthy ? [] : [`${severity} ${id}: ${observed}`],
   )
 
 test('a healthy cluster has only findings that are true of it', async () => {
@@ -57,7 +57,7 @@ test('a damaged backup is an error, although an older one is good, until there i
   expect(await ask()).toMatchObject({
     severity: 'error',
     healthy: false,
-    saw: expect.stringMatching(/^damaged: 2026-11-19T020000Z-2222 \(its manifest is damaged/),
+    observed: expect.stringMatching(/^damaged: 2026-11-19T020000Z-2222 \(its manifest is damaged/),
   })
 
   await take('2026-11-20T020000Z-3333')
@@ -77,7 +77,7 @@ test('of thousands of agents only a few are logged in to', async () => {
 
   const [verdict] = await runHealthChecks({ ...fake.ctx, hosts }, selectHealthChecks('one-version', false))
 
-  expect(verdict).toMatchObject({ healthy: true, saw: '2.1.1 on 53 of 53 nodes; 1950 more agents not checked' })
+  expect(verdict).toMatchObject({ healthy: true, observed: '2.1.1 on 53 of 53 nodes; 1950 more agents not checked' })
   expect(asked.size).toBe(53)
 })
 
@@ -105,7 +105,7 @@ test('no check that asks agents is healthy while an active one does not answer',
 
   const results = await runHealthChecks(fake.ctx, checklist)
 
-  expect(results.filter(({ healthy, saw }) => healthy && saw.includes('no answer from'))).toEqual([])
+  expect(results.filter(({ healthy, observed }) => healthy && observed.includes('no answer from'))).toEqual([])
   expect(results.flatMap(({ id, unknown, severity }) => (unknown ? `${severity} ${id}` : []))).toMatchInlineSnapshot(`
     [
       "error one-version",
@@ -136,5 +136,5 @@ test('a check of hosts is unknown while no master names the agents', async () =>
 
   const results = await runHealthChecks(fake.ctx, selectHealthChecks('hosts-answer', false))
 
-  expect(results).toMatchObject([{ healthy: false, unknown: true, saw: 'no master names the agents' }])
+  expect(results).toMatchObject([{ healthy: false, unknown: true, observed: 'no master names the agents' }])
 })

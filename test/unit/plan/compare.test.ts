@@ -83,14 +83,14 @@ describe('a saved plan is refused', () => {
   })
 
   test('when it lets more agents down at once, has other canaries, or forgives more failures', () => {
-    for (const [from, to, says] of [
+    for (const [from, to, message] of [
       ['"atMost":2', '"atMost":4', 'agents: at most is 4 in the plan, and would be 2 now'],
       ['"canaries":1', '"canaries":0', 'agents: canaries is 0 in the plan, and would be 1 now'],
       ['"soak":300', '"soak":0', 'agents: soak is 0 in the plan, and would be 300 now'],
       ['"failures":0', '"failures":9', 'agents: budget: failures is 9 in the plan, and would be 0 now'],
     ] as const) {
       const wrong = edited(text => text.replaceAll(from, to))
-      expect(listPlanDifferences(wrong, plan)).toContain(says)
+      expect(listPlanDifferences(wrong, plan)).toContain(message)
     }
   })
 

@@ -1,7 +1,7 @@
 // What `--expect-plan` takes for a difference, and what it lets pass.
 
 import { describe, expect, test } from 'vitest'
-import type { Action } from '../../../src/plan/actions.ts'
+import { type Action, actionSchema } from '../../../src/plan/actions.ts'
 import { gate, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { limitZnodeDeletionsToSavedPlan } from '../../../src/plan/compare.ts'
@@ -10,6 +10,9 @@ import { listDeviations } from '../../../src/plan/expected-plan.ts'
 import type { Loss } from '../../../src/plan/losses.ts'
 import { addNotes, lossNote } from '../../../src/plan/notes.ts'
 import { listActions } from '../../../src/plan/types.ts'
+
+const isAction = (part: Action | Check): part is Action =>
+  actionSchema.options.some(({ shape }) => shape.type.value === part.type)
 
 const timing = { within: 1, every: 1, steady: 0 }
 
@@ -26,12 +29,14 @@ const planOf = (...parts: readonly (Action | Check)[]): DcosPlan => ({
     stage(
       'work',
       'Work',
-      parts.map((part, at) => ('do' in part ? step(part.do, '', part) : gate(`${part.ask}-${at}`, '', part, timing))),
+      parts.map((part, at) =>
+        isAction(part) ? step(part.type, '', part) : gate(`${part.type}-${at}`, '', part, timing),
+      ),
     ),
   ],
 })
 
-const restart: Action = { do: 'restart-node', node: 'a1', role: 'agent' }
+const restart: Action = { type: 'restart-node', node: 'a1', role: 'agent' }
 
 test('an option that only the new plan has is a difference', () => {
   expect(listDeviations(planOf(restart), planOf(restart))).toEqual([])
@@ -59,13 +64,13 @@ test('somebody else may accept the same risks, or fewer, but no other', () => {
 })
 
 test('a check may vanish only if it follows tasks', () => {
-  expect(listDeviations(planOf(restart, { ask: 'plans-complete', app: '/kafka' }), planOf(restart))).toEqual([])
-  expect(listDeviations(planOf(restart, { ask: 'kafka-in-sync', roots: ['/'] }), planOf(restart))).toHaveLength(1)
+  expect(listDeviations(planOf(restart, { type: 'plans-complete', app: '/kafka' }), planOf(restart))).toEqual([])
+  expect(listDeviations(planOf(restart, { type: 'kafka-in-sync', roots: ['/'] }), planOf(restart))).toHaveLength(1)
 })
 
 describe('outages of apps', () => {
   const losing = (covered: readonly string[], named: readonly string[] = []) =>
-    planOf({ ask: 'may-go-down', node: 'a1', covered, named }, restart)
+    planOf({ type: 'may-go-down', node: 'a1', covered, named }, restart)
 
   test('may be fewer', () => {
     expect(listDeviations(losing(['/web'], ['/db']), losing([], ['/db']))).toEqual([])
@@ -92,7 +97,7 @@ test('a noted loss may shrink, and neither grow nor be new', () => {
 
 test('a file may be in another folder, but not have other contents, and its app may not have changed', () => {
   const applying = (file: string, sha256: string, was = 'v1') =>
-    planOf({ do: 'put-app', kind: 'app', id: '/web', source: { file, sha256 }, was, within: 1, rollBack: true })
+    planOf({ type: 'put-app', kind: 'app', id: '/web', source: { file, sha256 }, was, within: 1, rollBack: true })
 
   expect(listDeviations(applying('/a/web.json', '1'), applying('/b/web.json', '1'))).toEqual([])
   expect(listDeviations(applying('/a/web.json', '1'), applying('/b/web.json', '2', 'v2'))).toEqual([
@@ -104,7 +109,7 @@ test('a file may be in another folder, but not have other contents, and its app 
 test('settings may be given in another order, but not with other values', () => {
   const setting = (values: Record<string, string>) =>
     planOf({
-      do: 'configure-member',
+      type: 'configure-member',
       node: 'zk1',
       changes: Object.entries(values).map(([key, to]) => ({ key, from: null, to })),
     })
@@ -126,7 +131,7 @@ describe('tasks that end', () => {
     planOf(
       ...Object.entries(idsByNode).map(
         ([node, ids]): Check => ({
-          ask: 'may-go-down',
+          type: 'may-go-down',
           node,
           restart: { accepted: [{ framework: 'F1', ids }], acceptedFrameworks },
         }),
@@ -155,7 +160,7 @@ describe('tasks that end', () => {
 })
 
 test('znodes that were created after the saved plan are kept, and a file can never widen that', () => {
-  const deleting = (upTo: string) => planOf({ do: 'delete-service-znodes', framework: 'kafka', path: '/kafka', upTo })
+  const deleting = (upTo: string) => planOf({ type: 'delete-service-znodes', framework: 'kafka', path: '/kafka', upTo })
   const limitOf = (saved: string) => listActions(limitZnodeDeletionsToSavedPlan(deleting(saved), deleting('0x20')))
 
   expect(listDeviations(deleting('0x10'), deleting('0x20'))).toEqual([])

@@ -18,7 +18,7 @@ const old = {
 }
 
 const takeBackup = {
-  do: 'take-backup',
+  type: 'take-backup',
   way: 'files',
   store: '/backups',
   encryption: 'none',
@@ -82,10 +82,10 @@ test('a plan without any lock is refused', () => {
 
 describe('a saved plan of another release', () => {
   const limit = { within: 1, every: 1, steady: 0 }
-  const restart = step('restart', 'Restart', { do: 'restart-node', node: 'm1', role: 'master' })
-  const backup = step('again', 'Back up', { do: 'take-second-backup', store: '/backups', encryption: 'none' })
-  const protect = step('protect', 'Protect', { do: 'protect-served-files', genconf: '/genconf' })
-  const check = gate('hosts', 'Hosts', { ask: 'hosts-ready', masters: ['m1'] }, limit)
+  const restart = step('restart', 'Restart', { type: 'restart-node', node: 'm1', role: 'master' })
+  const backup = step('again', 'Back up', { type: 'take-second-backup', store: '/backups', encryption: 'none' })
+  const protect = step('protect', 'Protect', { type: 'protect-served-files', genconf: '/genconf' })
+  const check = gate('hosts', 'Hosts', { type: 'hosts-ready', masters: ['m1'] }, limit)
   const rules = { order: 'any', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: limit } as const
   const onEachNode = (...parts: (typeof restart | typeof check)[]) =>
     rolling('each', 'Each', rules, [lane('m1', parts)])

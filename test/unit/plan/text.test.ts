@@ -21,8 +21,8 @@ import { expectReadablePlan, formatShortPlan, formatVerbosePlan, getSummary } fr
 
 const patience = { within: 90, every: 5, steady: 0 }
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
-const action: Action = { do: 'upgrade-node', node: 'm1', role: 'master', script }
-const check: Check = { ask: 'no-deployments' }
+const action: Action = { type: 'upgrade-node', node: 'm1', role: 'master', script }
+const check: Check = { type: 'no-deployments' }
 
 const planOf = (parts: readonly PlanPart<Action, Check>[], more: Partial<DcosPlan> = {}): DcosPlan => ({
   format: 1,
@@ -118,7 +118,7 @@ describe('lines', () => {
 test('what an action will do is said: the script and its digest; the store, its encryption, each object and what is left out', () => {
   expect(describeAction(action, true)).toEqual(['script http://bootstrap/x.sh', `sha256 ${'ab'.repeat(32)}`])
   const backup: Action = {
-    do: 'take-backup',
+    type: 'take-backup',
     way: 'files',
     store: '/backups',
     encryption: ['age1x', 'age1y'],

@@ -77,19 +77,19 @@ test('what is stopped stands in a during whose close starts it, behind a gate th
   expect(plan?.lock).toBe('changing')
   expect(durings).toHaveLength(2)
   for (const { part, before } of durings) {
-    expect(part.open.action).toMatchObject({ do: 'copy-stopped' })
-    expect(part.close.action).toEqual({ ...part.open.action, do: 'start-again' })
-    expect(before).toMatchObject({ kind: 'gate', check: { ask: 'others-are-well' } })
+    expect(part.open.action).toMatchObject({ type: 'copy-stopped' })
+    expect(part.close.action).toEqual({ ...part.open.action, type: 'start-again' })
+    expect(before).toMatchObject({ kind: 'gate', check: { type: 'others-are-well' } })
   }
 })
 
 test('a leader is not stopped where somebody else has the files', () => {
   const stopped = plans['stopped, 3 masters']?.stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'during' && part.open.action.do === 'copy-stopped' ? [part.open.action] : []))
+    .flatMap(part => (part.kind === 'during' && part.open.action.type === 'copy-stopped' ? [part.open.action] : []))
 
   expect(stopped).toEqual([
-    { do: 'copy-stopped', node: 'm1', service: 'zookeeper' },
-    { do: 'copy-stopped', node: 'm3', service: 'mesos-master' },
+    { type: 'copy-stopped', node: 'm1', service: 'zookeeper' },
+    { type: 'copy-stopped', node: 'm3', service: 'mesos-master' },
   ])
 })

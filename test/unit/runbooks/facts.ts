@@ -36,7 +36,7 @@ export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology
       address: `10.0.0.${21 + index}`,
       version: version(name),
       id: `S${index}`,
-      standing: 'active',
+      state: 'active',
     })),
     marathon: {
       frameworkId: 'F-0000',

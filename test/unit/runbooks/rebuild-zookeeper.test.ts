@@ -31,13 +31,13 @@ test('it comes back from a file as it was', () => {
 })
 
 test('it stops one master alone, and always starts it again', () => {
-  expect(during?.open.action).toMatchObject({ do: 'stop-for-swap', masters: ['m2'] })
-  expect(during?.close.action).toMatchObject({ do: 'start-after-swap', masters: ['m2'] })
+  expect(during?.open.action).toMatchObject({ type: 'stop-for-swap', masters: ['m2'] })
+  expect(during?.close.action).toMatchObject({ type: 'start-after-swap', masters: ['m2'] })
 })
 
 test('between the stop and the switch it asks whether the others have everything, and nobody can override that', () => {
   expect(during?.parts).toMatchObject([
-    { kind: 'gate', check: { ask: 'others-can-fill', node: 'm2', others: ['m1', 'm3'] }, noOverride: /would be lost/ },
-    { kind: 'step', action: { do: 'swap-data' } },
+    { kind: 'gate', check: { type: 'others-can-fill', node: 'm2', others: ['m1', 'm3'] }, noOverride: /would be lost/ },
+    { kind: 'step', action: { type: 'swap-data' } },
   ])
 })

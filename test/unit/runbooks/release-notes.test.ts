@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { getReleaseNotesForUpgrade } from '../../../runbooks/upgrade-notes.ts'
 
 const has = (from: string, to: string, word: string) =>
-  getReleaseNotesForUpgrade(from, to).some(says => String(says).includes(word))
+  getReleaseNotesForUpgrade(from, to).some(message => String(message).includes(word))
 
 test('an upgrade without known trouble has no notes', () => {
   expect(getReleaseNotesForUpgrade('2.1.1', '2.2.1')).toEqual([])

@@ -46,7 +46,7 @@ const zookeeper = (count: number): DcosPlan =>
   buildRestoreZookeeperPlan({
     ...usual(count),
     action: {
-      do: 'lay-zookeeper-image',
+      type: 'lay-zookeeper-image',
       masters: masters(count),
       source: source('zookeeper/files.tar.zst'),
       at: '0x10000005d',
@@ -64,7 +64,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
   'restore replicated-log, 3 masters': buildRestoreReplicatedLogsPlan({
     ...usual(3),
     stageAction: {
-      do: 'lay-log-image',
+      type: 'lay-log-image',
       masters: masters(3),
       source: source('replicated-log/m2.tar.zst'),
       room: 70_000,
@@ -72,13 +72,13 @@ const plans: { readonly [name: string]: DcosPlan } = {
   }),
   'restore etcd, 3 masters': buildRestoreEtcdPlan({
     ...usual(3),
-    stageAction: { do: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
+    stageAction: { type: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
   }),
   'restore replicated-log, one lost master': buildRebuildReplicatedLogsPlan({
     ...usual(3),
     masters: ['m2'],
     sourceNodes: ['m1', 'm3'],
-    stageAction: { do: 'lay-log-image', masters: ['m2'], source: null, room: 65_536 },
+    stageAction: { type: 'lay-log-image', masters: ['m2'], source: null, room: 65_536 },
   }),
 }
 
@@ -94,15 +94,15 @@ describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('stops nothing before everything that can fail for long is done, and always starts it again', () => {
     const parts = plan.stages.flatMap(({ parts }) => parts)
     const down = parts.findIndex(({ kind }) => kind === 'during')
-    const laid = parts.findIndex(part => part.kind === 'step' && part.action.do.startsWith('lay-'))
+    const laid = parts.findIndex(part => part.kind === 'step' && part.action.type.startsWith('lay-'))
 
     const during = parts[down]
 
     expect(laid).toBeGreaterThan(0)
     expect(down).toBeGreaterThan(laid)
     expect(during).toMatchObject({
-      open: { action: { do: 'stop-for-swap' } },
-      close: { action: { do: 'start-after-swap' } },
+      open: { action: { type: 'stop-for-swap' } },
+      close: { action: { type: 'start-after-swap' } },
     })
     const later = parts.slice(down + 1).flatMap(part => (part.kind === 'gate' ? [] : [part.id]))
     expect(later).toEqual(plan.runbook === 'restore-etcd' ? ['calico/v2-keys', 'calico/restart'] : [])
@@ -121,13 +121,13 @@ describe('nothing is stopped before it is known to start again', () => {
   }
   const rebuild = { ...usual(3), node: 'm1', sourceNodes: ['m2', 'm3'] }
   const trialOf = (...nodes: string[]) => ({
-    ask: 'members-can-start',
+    type: 'members-can-start',
     members: nodes.map(node => ({ node })),
     isForRestore: true,
   })
 
   test('on an ensemble', () => {
-    const [action] = listActions(zookeeper(3)).filter(each => each.do === 'lay-zookeeper-image')
+    const [action] = listActions(zookeeper(3)).filter(each => each.type === 'lay-zookeeper-image')
     const restore = action && buildRestoreEnsemblePlan({ ...usual(3), action, sample: [], withoutUnit: [] })
 
     expect(restore && listChecksBeforeFirstStep(restore)).toContainEqual(trialOf('m1', 'm2', 'm3'))
@@ -141,7 +141,7 @@ describe('nothing is stopped before it is known to start again', () => {
 
     for (const plan of [...restores, buildMasterZookeeperRebuildPlan(rebuild)])
       expect(
-        listChecksBeforeFirstStep(plan).map(({ ask }) => ask),
+        listChecksBeforeFirstStep(plan).map(({ type: ask }) => ask),
         plan.title,
       ).toContain('services-can-start')
   })

@@ -70,12 +70,12 @@ describe.each(Object.entries(topologies))('%s', (name, topology) => {
 
   test('lets no master go down before all others were asked', () => {
     for (const lane of lanesOf(plan, 'masters')) {
-      expect(lane.parts[0]).toMatchObject({ kind: 'gate', check: { ask: 'others-are-well', node: lane.node } })
-      expect(lane.parts[1]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-lead', stopping: lane.node } })
-      expect(lane.parts[2]).toMatchObject({ noOverride: expect.any(String), check: { ask: 'files-complete' } })
-      expect(lane.parts[3]).toMatchObject({ kind: 'gate', check: { ask: 'masters-can-start', masters: [lane.node] } })
-      expect(lane.parts[4]).toMatchObject({ guardsRollout: true, check: { ask: 'still-healthy', node: lane.node } })
-      expect(lane.parts[5]).toMatchObject({ kind: 'step', action: { do: 'upgrade-node', node: lane.node } })
+      expect(lane.parts[0]).toMatchObject({ kind: 'gate', check: { type: 'others-are-well', node: lane.node } })
+      expect(lane.parts[1]).toMatchObject({ kind: 'gate', check: { type: 'masters-can-lead', stopping: lane.node } })
+      expect(lane.parts[2]).toMatchObject({ noOverride: expect.any(String), check: { type: 'files-complete' } })
+      expect(lane.parts[3]).toMatchObject({ kind: 'gate', check: { type: 'masters-can-start', masters: [lane.node] } })
+      expect(lane.parts[4]).toMatchObject({ guardsRollout: true, check: { type: 'still-healthy', node: lane.node } })
+      expect(lane.parts[5]).toMatchObject({ kind: 'step', action: { type: 'upgrade-node', node: lane.node } })
     }
   })
 
@@ -93,10 +93,10 @@ test('no agent goes down before its next start, the apps and its tasks were chec
       parts.findIndex(({ kind }) => kind === 'step'),
     )
     expect(before).toMatchObject([
-      { kind: 'gate', check: { ask: 'attributes-kept', node } },
-      { kind: 'gate', check: { ask: 'may-go-down', node, restart: {} } },
-      { kind: 'gate', check: { ask: 'healthy-before-turn', node } },
-      { kind: 'gate', guardsRollout: true, check: { ask: 'still-healthy', node } },
+      { kind: 'gate', check: { type: 'attributes-kept', node } },
+      { kind: 'gate', check: { type: 'may-go-down', node, restart: {} } },
+      { kind: 'gate', check: { type: 'healthy-before-turn', node } },
+      { kind: 'gate', guardsRollout: true, check: { type: 'still-healthy', node } },
     ])
   }
 })

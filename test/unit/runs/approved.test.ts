@@ -173,10 +173,10 @@ test('a check hook without its command names every hook that is lost, and can be
       stateAfter(started, ...events),
     )
 
-  expect(String((await ask()).remedy)).toContain(
+  expect(String((await ask()).suggestion)).toContain(
     '--override hooks.beforeNode --override hooks.afterNode --override hooks.check',
   )
-  expect(await ask(waiver)).toMatchObject({ well: true })
+  expect(await ask(waiver)).toMatchObject({ passed: true })
 })
 
 test('a hook without its command fails until it is waived, and no node is taken out meanwhile', async () => {
@@ -186,7 +186,7 @@ test('a hook without its command fails until it is waived, and no node is taken 
   const perform = (hook: 'beforeNode' | 'afterNode', ...waived: readonly string[]) => {
     const waivers = waived.map(name => createOverrideGateEvent(stateAfter(started), name, 'ann', 'no balancer'))
     const { accepted } = stateAfter(started, ...waivers)
-    return runHookHandler.perform({ do: 'run-hook', node: 'm1', hook }, ctx, {
+    return runHookHandler.perform({ type: 'run-hook', node: 'm1', hook }, ctx, {
       run: 'r1',
       part: 'masters/m1/hook',
       attempt: 1,

@@ -18,7 +18,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     ['of a young app that was healthy', '/young', false],
     ['of an app that keeps crashing', '/crashing', true],
     ['of an ignored group', '/preview/shop', true],
-  ])('%s', async (_, app, well) => {
+  ])('%s', async (_, app, passed) => {
     const { add, start, end, begin, getApp } = cluster({ ignoredGroups: ['/preview'] })
     add('/young', ['a1'], {}, 10)
     getApp('/young').instances = 5
@@ -32,7 +32,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     end(app, 'a1', 'TASK_LOST')
     start(app, 'a2')
 
-    expect(await run.ask('agents/a1/tasks-kept')).toMatchObject({ well })
+    expect(await run.ask('agents/a1/tasks-kept')).toMatchObject({ passed })
   })
 
   test('of a steady app is not missed if it never ran', async () => {
@@ -41,7 +41,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     const run = fakeRun(fake, await plan())
     Object.assign(fake.frameworks.at(-1)?.tasks.at(-1) ?? {}, { state: 'TASK_DROPPED' })
 
-    expect(await run.ask('agents/a4/tasks-kept')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a4/tasks-kept')).toMatchObject({ passed: true })
   })
 
   test('is only waited for while Marathon is still starting it', async () => {
@@ -49,7 +49,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     const run = await begin()
     start('/web', 'a1', { state: 'TASK_STAGING', statuses: [] })
 
-    expect(await run.ask('agents/a1/tasks-survive')).toMatchObject({ well: false, onlyWarns: true })
+    expect(await run.ask('agents/a1/tasks-survive')).toMatchObject({ passed: false, onlyWarns: true })
   })
 
   test('needs no acceptance in an ignored group', async () => {
@@ -68,9 +68,13 @@ describe('a missing instance', () => {
     const run = await begin()
     end('/web', 'a2')
 
-    expect(await run.beforeMaster()).toMatchObject({ well: true })
+    expect(await run.beforeMaster()).toMatchObject({ passed: true })
     for (const gate of [appsGate, 'after/as-before'])
-      expect(await run.ask(gate)).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a2)', mayFlap: true })
+      expect(await run.ask(gate)).toMatchObject({
+        passed: false,
+        observed: '/web lacks 1 of 3 (ended on a2)',
+        mayFlap: true,
+      })
   })
 
   test('holds up every node if it has a volume, and only its own agent can replace it', async () => {
@@ -82,10 +86,10 @@ describe('a missing instance', () => {
     start('/db', 'a3', { holds: 'volume' })
     pass(30)
 
-    expect(await run.beforeMaster()).toMatchObject({ well: false, saw: '/db lacks 1 of 3 (ended on a1)' })
+    expect(await run.beforeMaster()).toMatchObject({ passed: false, observed: '/db lacks 1 of 3 (ended on a1)' })
     start('/db', 'a1', { holds: 'volume' })
     pass(30)
-    expect(await run.beforeMaster()).toMatchObject({ well: true })
+    expect(await run.beforeMaster()).toMatchObject({ passed: true })
   })
 
   test('must return if its node has had its turn', async () => {
@@ -93,12 +97,12 @@ describe('a missing instance', () => {
     const run = await begin()
     run.begin('a1')
     end('/web', 'a1')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: false })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: false })
     run.finish('a1')
 
     const verdict = await run.ask('agents/a2/still-healthy')
 
-    expect([verdict.saw, verdict.mayFlap]).toEqual(['/web lacks 1 of 3 (ended on a1)', undefined])
+    expect([verdict.observed, verdict.mayFlap]).toEqual(['/web lacks 1 of 3 (ended on a1)', undefined])
   })
 
   test('is not back before its health check has a result', async () => {
@@ -108,16 +112,16 @@ describe('a missing instance', () => {
     end('/web', 'a1')
     start('/web', 'a2')
     getApp('/web').tasksHealthy = 2
-    expect(await run.beforeAgent()).toMatchObject({ well: false })
+    expect(await run.beforeAgent()).toMatchObject({ passed: false })
     getApp('/web').tasksHealthy = 3
-    expect(await run.beforeAgent()).toMatchObject({ well: true })
+    expect(await run.beforeAgent()).toMatchObject({ passed: true })
   })
 
   test('may still run, and is then called unhealthy', async () => {
     const { begin, getApp } = cluster()
     const run = await begin()
     getApp('/web').tasksUnhealthy = 1
-    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (1 not healthy)' })
+    expect(await run.beforeAgent()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (1 not healthy)' })
   })
 
   test('is missed if it ends between the plan and the first node', async () => {
@@ -126,8 +130,8 @@ describe('a missing instance', () => {
     const run = fakeRun(fake, await plan())
     end('/db', 'a1')
     expect(await run.ask('masters/m2/still-healthy')).toMatchObject({
-      well: false,
-      saw: '/db lacks 1 of 2 (ended on a1)',
+      passed: false,
+      observed: '/db lacks 1 of 2 (ended on a1)',
     })
   })
 
@@ -137,7 +141,7 @@ describe('a missing instance', () => {
     const run = fakeRun(fake, await plan())
     end('/db', 'a1', 'TASK_KILLED').knownTo = 'nobody'
     fake.agent('a1').deactivated = true
-    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ passed: true })
   })
 
   test('keeps its own agent from being drained of a second replica', async () => {
@@ -145,11 +149,11 @@ describe('a missing instance', () => {
     add('/db', ['a1', 'a1', 'a2', 'a3', 'a4'], { holds: 'volume' })
     const flags = { names: ['a1'], reboot: 'always', reason: 'test', accept: ['app-outage:/db'] } as const
     const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
     end('/db', 'a1')
     expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({
-      well: false,
-      saw: '/db lacks 1 of 5 (ended on a1)',
+      passed: false,
+      observed: '/db lacks 1 of 5 (ended on a1)',
     })
   })
 
@@ -157,7 +161,7 @@ describe('a missing instance', () => {
     const { fake, begin } = cluster()
     const run = await begin()
     fake.agent('a1').active = false
-    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (cut off on a1)' })
+    expect(await run.beforeAgent()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (cut off on a1)' })
   })
 })
 
@@ -172,8 +176,8 @@ test('a replica whose health check has no result in Mesos gives no capacity, alt
   const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
 
   expect(await run.ask('agents/a3/can-lose-tasks')).toMatchObject({
-    well: false,
-    saw: '/db loses 1 of 3 instances with a3, lacks 1 already, and can spare 1',
+    passed: false,
+    observed: '/db loses 1 of 3 instances with a3, lacks 1 already, and can spare 1',
   })
 })
 
@@ -189,11 +193,14 @@ test('scaling down lowers what is wanted, and an instance that has never served 
   const run = await begin()
   getApp('/web').instances = 2
   end('/web', 'a1', 'TASK_KILLED')
-  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  expect(await run.beforeAgent()).toMatchObject({ passed: true })
   getApp('/web').instances = 9
-  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  expect(await run.beforeAgent()).toMatchObject({ passed: true })
   end('/web', 'a2')
-  expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 9 (ended on a2; only 1 serving)' })
+  expect(await run.beforeAgent()).toMatchObject({
+    passed: false,
+    observed: '/web lacks 1 of 9 (ended on a2; only 1 serving)',
+  })
 })
 
 test('the plan names what is down, and that is watched as soon as it has recovered', async () => {
@@ -201,17 +208,17 @@ test('the plan names what is down, and that is watched as soon as it has recover
   end('/web', 'a1')
   const run = await begin()
   expect(noteTexts(run.state.plan).join()).toContain('/web (1 of 3)')
-  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  expect(await run.beforeAgent()).toMatchObject({ passed: true })
   start('/web', 'a1')
   await run.beforeAgent()
   end('/web', 'a1')
-  expect(await run.beforeAgent()).toMatchObject({ well: false })
+  expect(await run.beforeAgent()).toMatchObject({ passed: false })
 })
 
 describe.each([
   [299, true],
   [300, false],
-])('after it has served for %s s, its end lets the run go on: %s', (seconds, well) => {
+])('after it has served for %s s, its end lets the run go on: %s', (seconds, passed) => {
   test('a new app', async () => {
     const { begin, add, end } = cluster()
     const run = await begin()
@@ -219,7 +226,7 @@ describe.each([
     pass(seconds)
     await run.beforeAgent()
     end('/new', 'a1')
-    expect(await run.beforeAgent()).toMatchObject({ well })
+    expect(await run.beforeAgent()).toMatchObject({ passed })
   })
 
   test.each(['Mesos', 'Marathon', 'nobody any more'])('an instance whose crash is known to %s', async knownTo => {
@@ -238,7 +245,7 @@ describe.each([
     pass(seconds)
     await run.beforeAgent()
     end('/flaky', 'a1')
-    expect(await run.beforeAgent()).toMatchObject({ well })
+    expect(await run.beforeAgent()).toMatchObject({ passed })
   })
 })
 
@@ -273,7 +280,7 @@ test('an instance that keeps crashing does not replace one whose agent restarts'
   fake.agent('a1').active = true
   await run.beforeAgent()
   end('/flaky', 'a2')
-  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  expect(await run.beforeAgent()).toMatchObject({ passed: true })
 })
 
 test('an instance that keeps crashing is not taken for the steady one of its app', async () => {
@@ -285,7 +292,7 @@ test('an instance that keeps crashing is not taken for the steady one of its app
   getApp('/flaky').instances = 2
   const run = await begin()
   end('/flaky', 'a2')
-  expect(await run.beforeAgent()).toMatchObject({ well: true })
+  expect(await run.beforeAgent()).toMatchObject({ passed: true })
 })
 
 describe('an override', () => {
@@ -298,13 +305,13 @@ describe('an override', () => {
     start('/web', 'a1')
     end('/web', 'a2')
     pass(30)
-    expect(await run.beforeAgent()).toMatchObject({ well: true })
+    expect(await run.beforeAgent()).toMatchObject({ passed: true })
 
     start('/web', 'a2')
     pass(30)
     await run.beforeAgent()
     end('/web', 'a3')
-    expect(await run.beforeAgent()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (ended on a3)' })
+    expect(await run.beforeAgent()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (ended on a3)' })
   })
 
   test('does not hide how few instances are left', async () => {
@@ -314,7 +321,7 @@ describe('an override', () => {
     await run.beforeAgent()
     run.override(appsGate)
     end('/web', 'a3')
-    expect(await run.beforeAgent()).toMatchObject({ saw: '/web lacks 1 of 3 (ended on a3; none serving)' })
+    expect(await run.beforeAgent()).toMatchObject({ observed: '/web lacks 1 of 3 (ended on a3; none serving)' })
   })
 
   test('does not cover a second loss of the same instance', async () => {
@@ -327,7 +334,7 @@ describe('an override', () => {
     getApp('/web').tasksRunning++
     await run.beforeAgent()
     end('/web', 'a1')
-    expect(await run.beforeAgent()).toMatchObject({ well: false })
+    expect(await run.beforeAgent()).toMatchObject({ passed: false })
   })
 
   test('covers what `run show` lists, which is all of it', async () => {
@@ -336,7 +343,7 @@ describe('an override', () => {
     for (const id of ids) add(id, ['a1'])
     const run = await begin()
     for (const id of ids) end(id, 'a1')
-    expect((await run.beforeAgent()).saw).toContain('and 2 more')
+    expect((await run.beforeAgent()).observed).toContain('and 2 more')
     run.applyEvent({ event: 'run-paused', stop: { part: appsGate, why: 'gate', reason: '' } })
 
     const at = new Date().toISOString()
@@ -360,7 +367,7 @@ describe('an app that is gone', () => {
     const { run, remove } = await withApps()
     remove('/preview/a', '/preview/b')
     for (const gate of ['masters/m3/still-healthy', 'agents/a1/still-healthy', appsGate, 'after/as-before'])
-      expect(await run.ask(gate)).toMatchObject({ well: true })
+      expect(await run.ask(gate)).toMatchObject({ passed: true })
 
     const { text, json } = report(run)
 
@@ -372,17 +379,17 @@ describe('an app that is gone', () => {
     const { fake, run, remove } = await withApps()
     remove('/db')
     fake.marathon.version = '1.12.0'
-    expect(await run.beforeMaster()).toMatchObject({ well: true })
+    expect(await run.beforeMaster()).toMatchObject({ passed: true })
 
     for (const gate of ['masters/still-healthy', 'agents/a1/still-healthy'])
       expect(await run.ask(gate)).toMatchObject({
-        well: false,
+        passed: false,
         isFinal: true,
-        saw: '/db has vanished while Marathon got its new version',
-        remedy: expect.stringContaining('upgrade.ignoredGroups'),
+        observed: '/db has vanished while Marathon got its new version',
+        suggestion: expect.stringContaining('upgrade.ignoredGroups'),
       })
     run.override('masters/still-healthy')
-    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ passed: true })
   })
 
   test('with most others pauses before any node, and the advice restores exactly those apps', async () => {
@@ -390,7 +397,7 @@ describe('an app that is gone', () => {
     remove('/preview/a')
     await run.beforeMaster()
     remove('/db', '/web')
-    expect(await run.beforeMaster()).toMatchObject({ well: false, isFinal: true, deleted: ['/web', '/db'] })
+    expect(await run.beforeMaster()).toMatchObject({ passed: false, isFinal: true, deleted: ['/web', '/db'] })
 
     const { text } = report(run, { backupsOfApps: new Map([['/db', { backup: 'B', isRead: true }]]) })
 
@@ -405,9 +412,9 @@ describe('an app that is gone', () => {
     const { fake, run, remove } = await withApps()
     remove('/preview/a')
     fake.marathon.version = '1.12.0'
-    expect(await run.ask('masters/still-healthy')).toMatchObject({ well: false })
+    expect(await run.ask('masters/still-healthy')).toMatchObject({ passed: false })
     fake.ctx.file.upgrade.ignoredGroups = ['/preview']
-    expect(await run.ask('masters/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('masters/still-healthy')).toMatchObject({ passed: true })
     expect(report(run).json.deletedApps).toBeUndefined()
   })
 })
@@ -417,10 +424,10 @@ test('an app of an ignored group needs no acceptance for its outage, and is not 
   add('/preview/a', ['a1'])
   const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
   const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags))
-  expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+  expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
   run.begin('a1')
   end('/preview/a', 'a1')
-  expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+  expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
 })
 
 test.each([

@@ -44,7 +44,7 @@ export function cluster(upgrade = {}, agents = 4) {
     )
   async function begin() {
     const run = fakeRun(fake, await plan())
-    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ passed: true })
     return { ...run, beforeMaster: () => run.ask('masters/m3/still-healthy'), beforeAgent: () => run.ask(appsGate) }
   }
   add('/web', ['a1', 'a2', 'a3'])

@@ -21,7 +21,7 @@ async function restartWith(check: string) {
   )
   const ask = (node: string) =>
     stillHealthyCheck(
-      { ask: 'still-healthy', node, isRepair: true },
+      { type: 'still-healthy', node, isRepair: true },
       fake.ctx,
       new AbortController().signal,
       false,
@@ -34,8 +34,8 @@ test('a failing hook keeps the next node up, and says why', async () => {
   const { ask } = await restartWith('echo checkout is slow; exit 3')
 
   expect(await ask('a1')).toMatchObject({
-    well: false,
-    saw: 'hooks.check has ended with exit 3. Its last output: checkout is slow',
+    passed: false,
+    observed: 'hooks.check has ended with exit 3. Its last output: checkout is slow',
   })
 })
 
@@ -43,16 +43,16 @@ test('it is asked for a node that is down too, and is told that this one is out'
   const { fake, ask } = await restartWith('echo "out: $DCOSCTL_NODES_OUT"; exit 1')
   fake.node('a1').flags = undefined
 
-  expect(await ask('a1')).toMatchObject({ well: false, saw: expect.stringMatching(/out: a1$/) })
+  expect(await ask('a1')).toMatchObject({ passed: false, observed: expect.stringMatching(/out: a1$/) })
 })
 
 test('it is told which node is next, and which are out', async () => {
   const told = join(scratch(), 'told')
   const { ask, applyEvent } = await restartWith(`echo "$DCOSCTL_NODE/$DCOSCTL_NODES_OUT" >${told}`)
-  applyEvent({ event: 'lane-started', rolling: 'agents', node: 'a1', because: '' })
+  applyEvent({ event: 'lane-started', rolling: 'agents', node: 'a1', reason: '' })
   applyEvent({ event: 'step-started', part: 'agents/a1/restart' })
 
-  expect(await ask('a2')).toMatchObject({ well: true })
+  expect(await ask('a2')).toMatchObject({ passed: true })
   expect(readFileSync(told, 'utf8')).toBe('a2/a1\n')
 })
 
@@ -80,19 +80,22 @@ test.each([
 ])('an override accepts its whole line, and not %s', async (_, first, second) => {
   const { askWith } = await overridden(first)
 
-  expect(await askWith(first)).toMatchObject({ well: true })
-  expect(await askWith(second)).toMatchObject({ well: false, saw: expect.not.stringContaining('Only its times') })
+  expect(await askWith(first)).toMatchObject({ passed: true })
+  expect(await askWith(second)).toMatchObject({
+    passed: false,
+    observed: expect.not.stringContaining('Only its times'),
+  })
 })
 
 test('a line that differs only in its times says so, and its override accepts any times', async () => {
   const { askWith, override } = await overridden('1 alarm on 10.0.0.7:22 for 3.5 min at 2026-11-20T23:59:58Z')
   const later = '1 alarm on 10.0.0.7:22 for 12 min at 2026-11-21T00:08:28Z'
-  expect(await askWith(later)).toMatchObject({ well: false, saw: expect.stringContaining('Only its times') })
+  expect(await askWith(later)).toMatchObject({ passed: false, observed: expect.stringContaining('Only its times') })
 
   await override(later)
 
-  expect(await askWith('1 alarm on 10.0.0.7:22 for 1h20m at 01:17')).toMatchObject({ well: true })
-  expect(await askWith(later.replace('0.7:', '0.8:'))).toMatchObject({ well: false })
+  expect(await askWith('1 alarm on 10.0.0.7:22 for 1h20m at 01:17')).toMatchObject({ passed: true })
+  expect(await askWith(later.replace('0.7:', '0.8:'))).toMatchObject({ passed: false })
 })
 
 test('a hook of the plan that has lost its command does not pass', async () => {
@@ -100,8 +103,8 @@ test('a hook of the plan that has lost its command does not pass', async () => {
   fake.ctx.file.hooks = undefined
 
   expect(await ask('a1')).toMatchObject({
-    well: false,
-    saw: expect.stringContaining('hooks.check, but the cluster file has no such command'),
+    passed: false,
+    observed: expect.stringContaining('hooks.check, but the cluster file has no such command'),
   })
 })
 
@@ -113,7 +116,7 @@ test('the plan names its program, and --plan does not run it', async () => {
 
   expect(await describePlanReadiness(plan, ctx)).toContain('hooks.check was not asked')
   expect(noteTexts(plan)).toContain('hooks.check runs `touch …` on this host, for up to 5m.')
-  expect(listChecks(plan)).toContainEqual({ ask: 'hook-passes' })
+  expect(listChecks(plan)).toContainEqual({ type: 'hook-passes' })
   expect(() => readFileSync(ran)).toThrow('ENOENT')
 })
 

@@ -88,14 +88,14 @@ test.each([
 test.each([
   [suggest`restart it:  dcosctl node restart m2 --reason '…'`, 'run abandon'],
   [suggest`restart it:  dcosctl node restart m2 --service mesos`, 'node restart'],
-])('for the repair "%s", the first advice is %s', async (remedy, first) => {
-  const stop: RunStopReason = { part: 'agents/a1/node-is-well', why: 'gate', reason: '', remedy }
+])('for the repair "%s", the first advice is %s', async (suggestion, first) => {
+  const stop: RunStopReason = { part: 'agents/a1/node-is-well', why: 'gate', reason: '', suggestion }
   expect(String(suggestForPausedRun(stop, stateOf(await maintain(fakeContext())))[0])).toContain(first)
 })
 
 test('beside a cause with two steps, a look at the logs does not take the place of the resume', async () => {
-  const remedy = suggest`see why:  dcosctl node logs m2 --unit dcos-marathon`
-  const outcome = { run: 'paused', stop: { part: 'after/still-healthy', why: 'gate', reason: '', remedy } } as const
+  const suggestion = suggest`see why:  dcosctl node logs m2 --unit dcos-marathon`
+  const outcome = { run: 'paused', stop: { part: 'after/still-healthy', why: 'gate', reason: '', suggestion } } as const
   const result = { run, state: stateOf(await maintain(fakeContext())), outcome }
   const diagnosis = { lines: ['The port is taken.'], suggestions: ['see what has it', 'then end it'] }
 
@@ -103,8 +103,8 @@ test('beside a cause with two steps, a look at the logs does not take the place 
     ...diagnosis.suggestions,
     'then continue:  dcosctl run resume',
   ])
-  expect(getRunError({ ...result, diagnosis })?.next).toContain(remedy)
-  expect(getRunError(result)?.brief.next[0]).toEqual(remedy)
+  expect(getRunError({ ...result, diagnosis })?.next).toContain(suggestion)
+  expect(getRunError(result)?.brief.next[0]).toEqual(suggestion)
 })
 
 async function saveRun({ ctx }: FakeContext, plan: DcosPlan, ...events: RunEvent[]): Promise<void> {
@@ -119,8 +119,8 @@ async function saveRun({ ctx }: FakeContext, plan: DcosPlan, ...events: RunEvent
 test('status asks the gate of a paused run again, and repeats no old advice', async () => {
   const fake = fakeContext()
   const part = 'preflight/agents-registered'
-  const verdict = { well: false, saw: 'old finding', wanted: '', remedy: 'old advice' }
-  const stop: RunStopReason = { part, why: 'gate', reason: 'old finding', remedy: 'old advice' }
+  const verdict = { passed: false, observed: 'old finding', expected: '', suggestion: 'old advice' }
+  const stop: RunStopReason = { part, why: 'gate', reason: 'old finding', suggestion: 'old advice' }
   await saveRun(fake, await maintain(fake), { event: 'gate-unwell', part, verdict }, { event: 'run-paused', stop })
   const holder = {
     cluster: fake.ctx.file.cluster.id,
@@ -132,8 +132,8 @@ test('status asks the gate of a paused run again, and repeats no old advice', as
   async function describe(): Promise<string> {
     invalidateRequestCache(fake.ctx)
     const lock = { ...holder, state: 'paused', driver: undefined, where: 'ZooKeeper' } as const
-    const { says, next } = (await summarizeLockHolder(fake.ctx, lock)).run
-    return [says, ...next].join('\n')
+    const { message, next } = (await summarizeLockHolder(fake.ctx, lock)).run
+    return [message, ...next].join('\n')
   }
 
   expect(await describe()).toMatch(/passes now.*\ncontinue: {2}dcosctl run resume$/)
@@ -163,7 +163,7 @@ test('status does not run hooks.check, and so does not say that its gate passes'
     where: 'ZooKeeper',
   })
 
-  expect(lock.run.says).not.toContain('passes now')
+  expect(lock.run.message).not.toContain('passes now')
   expect(existsSync(ran)).toBe(false)
 })
 
@@ -175,12 +175,12 @@ test('the drained old id of an agent that is back with a new one does not count 
   invalidateRequestCache(fake.ctx)
 
   expect(noteTexts(await maintain(fake)).join()).not.toContain('Skipped')
-  const { saw } = await agentsRegisteredCheck(
-    { ask: 'agents-registered', wanted: 'all-known' },
+  const { observed } = await agentsRegisteredCheck(
+    { type: 'agents-registered', expected: 'all-known' },
     fake.ctx,
     new AbortController().signal,
   )
-  expect(saw).not.toContain('deactivated')
+  expect(observed).not.toContain('deactivated')
 })
 
 const [down, unasked] = [{ trouble: '', isDown: true } as const, { trouble: '' }]

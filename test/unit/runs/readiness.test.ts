@@ -38,11 +38,11 @@ test.each([
     cause(fake)
     const planned = await withConsent(plan(fake), { accept: ['task-loss'], reason: 'r' })
 
-    expect((await findBlockers(planned, fake.ctx)).map(({ says }) => says)).toEqual([
+    expect((await findBlockers(planned, fake.ctx)).map(({ message }) => message)).toEqual([
       `"Mesos can drain a1" fails: ${problem}`,
     ])
     await expect(refuseIfStepsCannotWork(planned, fake.ctx)).rejects.toMatchObject({ exitCode: 10 })
-    expect(listChecks(planned).filter(({ ask }) => ask === 'can-drain')).toHaveLength(3)
+    expect(listChecks(planned).filter(({ type: ask }) => ask === 'can-drain')).toHaveLength(3)
     expect(await describePlanReadiness(await plan(fake, 'a2'), fake.ctx)).toBe(
       'Yes, this can start: its first checks pass now.',
     )
@@ -57,7 +57,7 @@ test('the advice keeps the other machines in the schedule, and their names stay 
 
   const [blocker] = await findBlockers(await drain(fake), fake.ctx)
 
-  const onNode = getSuggestedArgs(blocker?.remedy ?? '').at(-1)
+  const onNode = getSuggestedArgs(blocker?.suggestion ?? '').at(-1)
   const body = execFileSync('sh', ['-c', `curl() { printf %s "$4"; }; eval ${onNode}`], { encoding: 'utf8' })
   expect(JSON.parse(body).windows).toMatchObject([{ machine_ids: [{ hostname: other }] }])
 })
@@ -102,7 +102,7 @@ test.each<[string, (fake: FakeContext, flags: object) => Promise<DcosPlan>]>([
 test('the warning of a check that passes stands below the answer', async () => {
   const fake = fakeContext()
   const warning = `${'word '.repeat(15)}end`
-  vi.spyOn(gateChecks, 'can-drain').mockResolvedValue({ well: true, saw: '', wanted: '', warning })
+  vi.spyOn(gateChecks, 'can-drain').mockResolvedValue({ passed: true, observed: '', expected: '', warning })
 
   expect((await describePlanReadiness(await drain(fake), fake.ctx)).split('\n')).toEqual([
     'Yes, this can start: its first checks pass now.',

@@ -57,7 +57,7 @@ async function maintenance(...args: Parameters<typeof cluster>) {
     run,
     async beforeTurn(node: string) {
       const verdict = await run.ask(`agents/${node}/can-lose-tasks`)
-      if (verdict.well) run.begin(node)
+      if (verdict.passed) run.begin(node)
       return verdict
     },
     afterTurn: (node: string) => run.ask(`agents/${node}/tasks-return`),
@@ -80,10 +80,10 @@ describe('after its turn', () => {
 
       const verdict = await afterTurn('a1')
 
-      expect(verdict).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
+      expect(verdict).toMatchObject({ passed: false, observed: 'store lacks 1 task that ran on a1' })
       expect(verdict.onlyWarns).toBe(onlyWarns)
       start('a1')
-      expect(await afterTurn('a1')).toMatchObject({ well: true })
+      expect(await afterTurn('a1')).toMatchObject({ passed: true })
     },
   )
 
@@ -91,12 +91,12 @@ describe('after its turn', () => {
     [{}, false],
     [{ exit_code: 1 }, false],
     [{ exit_code: 0 }, true],
-  ])('a successor whose readiness check says %j is back: %s', async (command, well) => {
+  ])('a successor whose readiness check says %j is back: %s', async (command, passed) => {
     const { beforeTurn, afterTurn, end, start } = await maintenance('volume')
     await beforeTurn('a1')
     end('a1')
     start('a1', { statuses: [{ state: 'TASK_RUNNING', timestamp: 3000, check_status: { type: 'COMMAND', command } }] })
-    expect(await afterTurn('a1')).toMatchObject({ well })
+    expect(await afterTurn('a1')).toMatchObject({ passed })
   })
 
   test.each([
@@ -106,7 +106,7 @@ describe('after its turn', () => {
     ['store-0-repair', 10, undefined, true],
   ])(
     'where Mesos lists no health checks, %s is %i s old and healthy: %s; it is back: %s',
-    async (name, ageSeconds, healthy, well) => {
+    async (name, ageSeconds, healthy, passed) => {
       const { tasks, beforeTurn, afterTurn, end, start } = await maintenance('volume')
       for (const [index, task] of tasks.entries())
         Object.assign(task, { name: `store-${index}-node`, statuses: [{ ...task.statuses?.[0], healthy: true }] })
@@ -115,7 +115,7 @@ describe('after its turn', () => {
       const timestamp = Date.now() / 1000 - ageSeconds
       start('a1', { name, statuses: [{ state: 'TASK_RUNNING', timestamp, ...(healthy && { healthy }) }] })
 
-      expect(await afterTurn('a1')).toMatchObject({ well })
+      expect(await afterTurn('a1')).toMatchObject({ passed })
     },
   )
 
@@ -125,7 +125,7 @@ describe('after its turn', () => {
     await beforeTurn('a1')
     end('a1')
     start('a2')
-    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
+    expect(await afterTurn('a1')).toMatchObject({ passed: false, observed: 'store lacks 1 task that ran on a1' })
   })
 
   test('a volume on the executor binds its pod, and a task that joins another pod is no successor', async () => {
@@ -134,11 +134,11 @@ describe('after its turn', () => {
     await beforeTurn('a1')
     end('a1')
     start('a2', { pod: 'node-1' })
-    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'store lacks 1 task that ran on a1' })
+    expect(await afterTurn('a1')).toMatchObject({ passed: false, observed: 'store lacks 1 task that ran on a1' })
     end('a2', 'TASK_FINISHED')
     start('a1', { pod: 'node-0-again' })
-    expect(await afterTurn('a1')).toMatchObject({ well: true })
-    expect(await beforeTurn('a3')).toMatchObject({ well: true })
+    expect(await afterTurn('a1')).toMatchObject({ passed: true })
+    expect(await beforeTurn('a3')).toMatchObject({ passed: true })
   })
 
   test('a replica counts on the new id of its agent', async () => {
@@ -147,40 +147,40 @@ describe('after its turn', () => {
     end('a1')
     fake.agent('a1').id = 'new-S7'
     start('a1')
-    expect(await afterTurn('a1')).toMatchObject({ well: true })
+    expect(await afterTurn('a1')).toMatchObject({ passed: true })
   })
 
   test.each([
     ['TASK_KILLED', false],
     ['TASK_FINISHED', true],
-  ])('a task on another agent that is %s lets a maintenance and a drain go on: %s', async (state, well) => {
+  ])('a task on another agent that is %s lets a maintenance and a drain go on: %s', async (state, passed) => {
     const { fake, run, beforeTurn, end } = await maintenance('reservation')
     const drain = fakeRun(fake, await planNodeDrain(fake.ctx, { names: ['a4'] }))
     await beforeTurn('a4')
     await drain.ask('agents/a4/can-lose-tasks')
     end('a2', state)
-    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well })
-    expect(await drain.ask('agents/a4/tasks-return')).toMatchObject({ well })
+    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ passed })
+    expect(await drain.ask('agents/a4/tasks-return')).toMatchObject({ passed })
   })
 
   test('a job with a reservation is done if only its agent still knows that it has finished', async () => {
     const { run, beforeTurn, end } = await maintenance('reservation')
     await beforeTurn('a4')
     end('a2', 'TASK_FINISHED').knownTo = 'agent'
-    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ passed: true })
     end('a3', 'TASK_FAILED').knownTo = 'agent'
-    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ well: false })
+    expect(await run.ask('agents/a1/still-healthy')).toMatchObject({ passed: false })
   })
 
   test.each([
     ['reservation', true],
     ['volume', false],
-  ] as const)('a successor with a %s that has finished unseen ends the wait: %s', async (holds, well) => {
+  ] as const)('a successor with a %s that has finished unseen ends the wait: %s', async (holds, passed) => {
     const { beforeTurn, afterTurn, end, start } = await maintenance(holds)
     await beforeTurn('a1')
     end('a1')
     start('a1', { state: 'TASK_FINISHED', statuses: [{ state: 'TASK_FINISHED', timestamp: 3000 }] })
-    expect(await afterTurn('a1')).toMatchObject({ well })
+    expect(await afterTurn('a1')).toMatchObject({ passed })
   })
 
   test("it does not wait for what another agent's turn has taken", async () => {
@@ -188,7 +188,7 @@ describe('after its turn', () => {
     await beforeTurn('a4')
     await beforeTurn('a1')
     end('a1')
-    expect(await afterTurn('a4')).toMatchObject({ well: true })
+    expect(await afterTurn('a4')).toMatchObject({ passed: true })
   })
 
   test('nothing waits for a task that is tied to an agent which stays drained', async () => {
@@ -198,8 +198,8 @@ describe('after its turn', () => {
     run.begin('a1')
     fake.agent('a1').drain = 'DRAINED'
     end('a1')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
-    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
+    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ passed: true })
   })
 
   test('a gate that is asked again does not forget what has ended already', async () => {
@@ -207,7 +207,7 @@ describe('after its turn', () => {
     await beforeTurn('a1')
     end('a1')
     await beforeTurn('a1')
-    expect(await afterTurn('a1')).toMatchObject({ well: false })
+    expect(await afterTurn('a1')).toMatchObject({ passed: false })
   })
 
   test('a replica that came back while the command ran is awaited after the reboot', async () => {
@@ -218,7 +218,7 @@ describe('after its turn', () => {
     await run.ask('agents/a1/reboot-still-healthy')
     end('a1')
 
-    expect(await afterTurn('a1')).toMatchObject({ well: false })
+    expect(await afterTurn('a1')).toMatchObject({ passed: false })
   })
 
   test('a restart waits for the tasks whose end was accepted, and a drain for those that can move', async () => {
@@ -230,7 +230,7 @@ describe('after its turn', () => {
     for (const { end } of [restarted, drained]) end('a1')
     for (const run of [restart, drain]) {
       run.begin('a1')
-      expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: false })
+      expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: false })
     }
   })
 })
@@ -243,15 +243,15 @@ describe('before its turn', () => {
     end('a1', 'TASK_FINISHED')
     await run.ask('agents/a1/tasks-survive')
     run.begin('a1')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
   })
 
   test('an acceptance does not switch off the waiting for an earlier turn', async () => {
     const { beforeTurn, end } = await maintenance('volume')
     await beforeTurn('a1')
     end('a1')
-    expect(await beforeTurn('a2')).toMatchObject({ well: false, differences: ['task store-0 of store'] })
-    expect(await beforeTurn('a4')).toMatchObject({ well: true })
+    expect(await beforeTurn('a2')).toMatchObject({ passed: false, differences: ['task store-0 of store'] })
+    expect(await beforeTurn('a4')).toMatchObject({ passed: true })
   })
 
   test('an agent that somebody else has drained holds up no restart, but its store loses no second replica', async () => {
@@ -259,10 +259,10 @@ describe('before its turn', () => {
     await run.ask('agents/a2/still-healthy')
     fake.agent('a1').drain = 'DRAINED'
     end('a1')
-    expect(await run.ask('agents/a2/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a2/still-healthy')).toMatchObject({ passed: true })
     expect(await beforeTurn('a2')).toMatchObject({
-      well: false,
-      saw: expect.stringMatching(
+      passed: false,
+      observed: expect.stringMatching(
         /^store lacks 1 task that ran on a1; store loses 1 of 3 tasks with a2, lacks 1 already/,
       ),
     })
@@ -280,19 +280,19 @@ describe('before its turn', () => {
 
   test('Kafka must be in sync, before and after an agent with a broker', async () => {
     const { beforeTurn, afterTurn } = await maintenance('volume', { name: 'prod/kafka' })
-    const inSync = vi.spyOn(kafka, 'kafkaInSyncCheck').mockResolvedValue({ well: true, saw: '', wanted: '' })
+    const inSync = vi.spyOn(kafka, 'kafkaInSyncCheck').mockResolvedValue({ passed: true, observed: '', expected: '' })
     await beforeTurn('a1')
-    inSync.mockResolvedValue({ well: false, saw: '1 partition not in sync', wanted: '' })
+    inSync.mockResolvedValue({ passed: false, observed: '1 partition not in sync', expected: '' })
 
-    expect(await afterTurn('a1')).toMatchObject({ well: false, saw: 'prod/kafka has 1 partition not in sync' })
-    expect(await beforeTurn('a2')).toMatchObject({ well: false })
-    expect(await beforeTurn('a4')).toMatchObject({ well: true })
+    expect(await afterTurn('a1')).toMatchObject({ passed: false, observed: 'prod/kafka has 1 partition not in sync' })
+    expect(await beforeTurn('a2')).toMatchObject({ passed: false })
+    expect(await beforeTurn('a4')).toMatchObject({ passed: true })
     expect(inSync.mock.lastCall?.[0].roots).toEqual(['/dcos-service-prod__kafka'])
   })
 })
 
 describe('a paused run of an older release', () => {
-  const passed = { well: true, saw: '', wanted: '' }
+  const passed = { passed: true, observed: '', expected: '' }
   const frameworks = [{ name: 'store', mustReturn: true, total: 3, ending: 1, withVolume: 1 }]
   const tasks = [0, 1, 2].map(n => ({ framework: 'store', id: `store-${n}`, node: `a${n + 1}`, hasVolume: true }))
 
@@ -310,7 +310,7 @@ describe('a paused run of an older release', () => {
         plan: older,
         by: { user: 'ann', host: 'desk', pid: 1, token: 1 },
       },
-      { event: 'lane-started', rolling: 'agents', node: 'a1', because: '' },
+      { event: 'lane-started', rolling: 'agents', node: 'a1', reason: '' },
       { event: 'gate-passed', part: 'agents/a1/can-lose-tasks', verdict: { ...passed, ...noted } },
       { event: 'step-started', part: firstStep?.id },
     ] as readonly RunEvent[]
@@ -319,9 +319,9 @@ describe('a paused run of an older release', () => {
     const run = fakeRun(fake, parsePlan(started?.event === 'run-started' && started.plan), events)
     end('a1')
 
-    expect((await run.ask('agents/a1/tasks-return')).saw).toMatch(/^store lacks 1 task/)
+    expect((await run.ask('agents/a1/tasks-return')).observed).toMatch(/^store lacks 1 task/)
     start('a1')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
   })
 })
 
@@ -333,5 +333,5 @@ test('the plan tells the total', async () => {
       text: 'store loses 1 of 3 tasks with a1; it runs on 2 more agents of the plan. They hold volumes, and stay DOWN until their agent is active again.',
     }),
   )
-  expect(listChecks(planned).filter(({ ask }) => ask === 'tasks-return')).toHaveLength(4)
+  expect(listChecks(planned).filter(({ type }) => type === 'tasks-return')).toHaveLength(4)
 })

@@ -46,7 +46,7 @@ const planUpgrade = ({ ctx }: FakeContext) =>
 describe('a hook', () => {
   const run = (beforeNode: string, timeLimit = '1m', { signal } = new AbortController()) =>
     runHookHandler.perform(
-      { do: 'run-hook', node: 'm2', hook: 'beforeNode' },
+      { type: 'run-hook', node: 'm2', hook: 'beforeNode' },
       cluster({ hooks: { beforeNode, timeLimit } }).ctx,
       {
         run: 'r1',
@@ -113,7 +113,7 @@ describe('a hook', () => {
     for (const { parts } of lanes)
       expect([parts[0], parts[1], parts[2], parts.at(-1)]).toMatchObject([
         { kind: 'gate' },
-        { check: { ask: 'still-healthy' } },
+        { check: { type: 'still-healthy' } },
         { action: { hook: 'beforeNode' } },
         { action: { hook: 'afterNode' } },
       ])

@@ -49,7 +49,7 @@ function toStep(run: Run, lines: string[] = []) {
 async function move(fake: FakeContext, run: Run, lines?: string[]) {
   await run.ask('agents/a1/can-lose-tasks')
   run.begin('a1')
-  const action = { do: 'move-instances', node: 'a1', id: fake.agent('a1').id, within: 60, every: 5 } as const
+  const action = { type: 'move-instances', node: 'a1', id: fake.agent('a1').id, within: 60, every: 5 } as const
   return moveInstancesHandler.perform(action, fresh(fake), toStep(run, lines))
 }
 
@@ -78,10 +78,10 @@ describe('after an earlier drain', () => {
     const { fake } = drained(0.6)
     delete fake.agent('a1').drain
     const run = fakeRun(fake, await maintain(fake, 'a2'))
-    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ passed: true })
     fake.agent('a1').drain = 'DRAINED'
 
-    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ well: false })
+    expect(await run.ask('agents/a2/can-lose-tasks')).toMatchObject({ passed: false })
   })
 
   test.each([
@@ -134,8 +134,8 @@ describe('an app with data in a host folder', () => {
       expect(listMissingAcceptances(plan)).toEqual(['leave-data:/pg'])
       expect(noteTexts(plan).join()).toContain('/var/lib/postgresql on a1')
       const run = fakeRun(fake, plan)
-      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
-      expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: false })
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
+      expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ passed: false })
     }
   })
 
@@ -144,7 +144,7 @@ describe('an app with data in a host folder', () => {
     const run = fakeRun(fake, await maintain(fake, 'a1'))
     Object.assign(getApp('/web'), withFolder)
 
-    expect((await run.ask('agents/a1/can-lose-tasks')).saw).toBe(
+    expect((await run.ask('agents/a1/can-lose-tasks')).observed).toBe(
       '/web would leave its data in /var/lib/postgresql on a1',
     )
   })
@@ -197,7 +197,7 @@ describe('on a nearly full cluster', () => {
     await move(fake, run)
 
     expect(killedApps).toEqual(['/big', '/big', '/a-small'])
-    expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ passed: true })
   })
 
   test('with room to spare, apps move side by side, and only what they must', async () => {
@@ -214,13 +214,13 @@ describe('on a nearly full cluster', () => {
     for (const node of ['a2', 'a3', 'a4', 'a5']) setFree(node, 350)
 
     expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({
-      well: false,
-      saw: "/big can't start elsewhere any more: no other agent has the memory free",
+      passed: false,
+      observed: "/big can't start elsewhere any more: no other agent has the memory free",
     })
     run.override('agents/a1/drain-can-lose-tasks')
     fake.agent('a1').drain = 'DRAINED'
     end('/big', 'a1', 'TASK_KILLED')
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
   })
 
   test("a pause quotes Marathon's reasons, and an abandoned run names the drained agent", async () => {
@@ -239,11 +239,11 @@ describe('on a nearly full cluster', () => {
     const entry = { app: { id: '/web' }, delay: { overdue: true }, processedOffersSummary: { rejectSummaryLastOffers } }
     Object.assign(fake.marathon, { queue: [entry] })
 
-    const { saw, remedy } = await run.ask('agents/a1/tasks-return')
-    expect(saw).toBe(
+    const { observed, suggestion } = await run.ask('agents/a1/tasks-return')
+    expect(observed).toBe(
       '/web lacks 1 of 3 (ended on a1; Marathon finds no place: UnfulfilledConstraint, InsufficientMemory)',
     )
-    expect(remedy).toContain('abandon this run and activate a1')
+    expect(suggestion).toContain('abandon this run and activate a1')
     const { text } = buildRunReport({ run: 'r', outcome: { run: 'abandoned' }, state: run.state })
     expect(text).toMatch(/Drained: a1\..*dcosctl node activate a1/s)
   })
@@ -356,7 +356,7 @@ describe('the backup at the end', () => {
 
     expect(listSteps(plan).at(-1)).toMatchObject({
       optional: true,
-      action: { do: 'take-second-backup', isFinal: true },
+      action: { type: 'take-second-backup', isFinal: true },
     })
     expect(plan.stages.map(({ id }) => id).slice(-3)).toEqual(['agents', 'final-backup', 'after'])
     expect(findBackup(await drain(fake, 'a1'))).toBeUndefined()
@@ -380,7 +380,7 @@ describe('the backup at the end', () => {
   test('is left out if no task has ended', async () => {
     const { fake } = withStore()
     const run = fakeRun(fake, await maintain(fake, 'a4'))
-    const action = { do: 'take-second-backup', store: '/backups', encryption: 'none', isFinal: true } as const
+    const action = { type: 'take-second-backup', store: '/backups', encryption: 'none', isFinal: true } as const
 
     expect(await actionHandlers['take-second-backup'].perform(action, fake.ctx, toStep(run))).toMatch(
       /^no task has ended/,

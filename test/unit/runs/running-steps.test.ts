@@ -41,17 +41,20 @@ async function hangOn(fake: FakeContext, node: string): Promise<() => void> {
 describe('before a master goes down', () => {
   const others = ['m1', 'm3']
   const gates: readonly Check[] = [
-    { ask: 'others-are-well', node: 'm2', others },
-    { ask: 'others-can-fill', node: 'm2', others },
-    { ask: 'ready-for-swap', what: 'zookeeper', masters: ['m2'], version: '2.1.1', room: 1 },
-    { ask: 'no-running-step', except: 'a1' },
+    { type: 'others-are-well', node: 'm2', others },
+    { type: 'others-can-fill', node: 'm2', others },
+    { type: 'ready-for-swap', what: 'zookeeper', masters: ['m2'], version: '2.1.1', room: 1 },
+    { type: 'no-running-step', except: 'a1' },
   ]
 
   test.each(gates)('$ask fails while a step runs on another one', async check => {
     const fake = fakeContext()
     await hangOn(fake, 'm3')
 
-    expect(await verdictOf(fake, check)).toMatchObject({ well: false, saw: 'm3/upgrade of run old still runs on m3' })
+    expect(await verdictOf(fake, check)).toMatchObject({
+      passed: false,
+      observed: 'm3/upgrade of run old still runs on m3',
+    })
   })
 
   test('and passes once it has ended', async () => {
@@ -59,7 +62,7 @@ describe('before a master goes down', () => {
     const end = await hangOn(fake, 'm3')
     end()
 
-    expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm2', others })).toMatchObject({ well: true })
+    expect(await verdictOf(fake, { type: 'others-are-well', node: 'm2', others })).toMatchObject({ passed: true })
   })
 
   test('a master that can not say stops an upgrade, but not a rebuild', async () => {
@@ -68,11 +71,11 @@ describe('before a master goes down', () => {
       throw new Error('no session')
     })
 
-    expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm2', others })).toMatchObject({
-      well: false,
+    expect(await verdictOf(fake, { type: 'others-are-well', node: 'm2', others })).toMatchObject({
+      passed: false,
       unknown: true,
     })
-    expect(await verdictOf(fake, { ask: 'others-can-fill', node: 'm2', others })).toMatchObject({ well: true })
+    expect(await verdictOf(fake, { type: 'others-can-fill', node: 'm2', others })).toMatchObject({ passed: true })
   })
 })
 
@@ -153,7 +156,9 @@ test('check --before upgrade says no beside it', async () => {
 
   const { json } = await reportWhetherUpgradeCanStart(fake.ctx, 'http://bootstrap.example/upgrade.sh')
 
-  expect(json.obstacles).toContainEqual(expect.objectContaining({ says: expect.stringContaining('still runs on m2') }))
+  expect(json.obstacles).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('still runs on m2') }),
+  )
 })
 
 test('the steps of a lost run are named, and status finds them afterwards', async () => {

@@ -19,8 +19,11 @@ test.concurrent.for(['', '/apps', '/group', '/instance', '/framework-id'])(
     const lost = `/marathon/state${part}`
     const [verdict] = await ask(stored => stored.filter(path => !path.startsWith(`${lost}/`)))
 
-    expect(verdict).toMatchObject({ well: false, saw: expect.stringContaining('Marathon has /web only in its memory') })
-    expect(toStoredSuggestion(verdict?.remedy ?? '')).toContain(`--only path:${lost} --undelete`)
+    expect(verdict).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('Marathon has /web only in its memory'),
+    })
+    expect(toStoredSuggestion(verdict?.suggestion ?? '')).toContain(`--only path:${lost} --undelete`)
   },
 )
 

@@ -54,7 +54,7 @@ function withWeb(definition: object, upgrade = {}) {
   async function drain(prepare = (): void => {}) {
     const run = fakeRun(fake, await plan())
     prepare()
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
     run.begin('a1')
     askedPorts.length = 0
     return { ...run, isBack: () => run.ask('agents/a1/tasks-return') }
@@ -68,10 +68,10 @@ describe('with a health check that Marathon runs', () => {
     const run = await web.drain()
     web.replace('a1')
     pass(100)
-    expect(await run.isBack()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (1 not healthy)' })
+    expect(await run.isBack()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (1 not healthy)' })
 
     web.passChecks()
-    expect(await run.isBack()).toMatchObject({ well: true })
+    expect(await run.isBack()).toMatchObject({ passed: true })
   })
 
   test('a task needs a result of each check', async () => {
@@ -79,7 +79,7 @@ describe('with a health check that Marathon runs', () => {
     const run = await web.drain()
     Object.assign(web.getApp('/web'), { healthChecks: [{ protocol: 'HTTP' }, { protocol: 'TCP' }] })
 
-    expect(await run.isBack()).toMatchObject({ well: false })
+    expect(await run.isBack()).toMatchObject({ passed: false })
   })
 
   test('a task that is staging has passed none', () => {
@@ -96,10 +96,10 @@ describe('with a readiness check', () => {
     const run = await web.drain()
     web.replace('a1')
     pass(100)
-    expect(await run.isBack()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (1 not ready)' })
+    expect(await run.isBack()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (1 not ready)' })
 
     web.readyPorts.add('1003')
-    expect(await run.isBack()).toMatchObject({ well: true })
+    expect(await run.isBack()).toMatchObject({ passed: true })
     await run.isBack()
     expect(web.askedPorts).toEqual(['1003', '1003'])
   })
@@ -112,7 +112,7 @@ describe('with a readiness check', () => {
     const resumed = fakeRun(web.fake, run.state.plan, [])
     Object.assign(resumed.state, { memory: run.state.memory })
 
-    expect((await resumed.ask('agents/a1/tasks-return')).saw).toContain('1 not ready')
+    expect((await resumed.ask('agents/a1/tasks-return')).observed).toContain('1 not ready')
   })
 
   test('an override does not make a replacement count, nor the result worse than it was', async () => {
@@ -123,7 +123,7 @@ describe('with a readiness check', () => {
     run.override('agents/a1/tasks-return')
     pass(100)
 
-    for (const _ of [1, 2]) expect(await run.isBack()).toMatchObject({ well: true })
+    for (const _ of [1, 2]) expect(await run.isBack()).toMatchObject({ passed: true })
     expect(run.state.memory.tasks.size).toBe(2)
     expect([...run.state.memory.services.values()]).toMatchObject([{ lowest: [2, 3] }])
   })
@@ -136,7 +136,7 @@ describe('with a readiness check', () => {
     web.end('/web', 'a1', 'TASK_KILLED')
     pass(100)
 
-    expect(await run.isBack()).toMatchObject({ well: false })
+    expect(await run.isBack()).toMatchObject({ passed: false })
   })
 
   test('the replacement of a task that has ended by itself is not asked', async () => {
@@ -145,7 +145,7 @@ describe('with a readiness check', () => {
     web.replace('a2', 'TASK_FAILED')
     pass(30)
 
-    expect(await run.isBack()).toMatchObject({ well: true })
+    expect(await run.isBack()).toMatchObject({ passed: true })
     expect(web.askedPorts).toEqual([])
   })
 
@@ -158,11 +158,11 @@ describe('with a readiness check', () => {
     run.finish('a2')
     web.replace('a2', 'TASK_KILLED')
     pass(100)
-    expect(await run.ask('agents/a3/still-healthy')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a3/still-healthy')).toMatchObject({ passed: true })
 
     web.replace('a1', 'TASK_FAILED')
     pass(100)
-    expect((await run.ask('agents/a3/still-healthy')).saw).toBe('/web lacks 1 of 3 (1 not ready)')
+    expect((await run.ask('agents/a3/still-healthy')).observed).toBe('/web lacks 1 of 3 (1 not ready)')
   })
 
   test('an app whose running instance is not ready counts as having none, and the plan says so', async () => {
@@ -172,9 +172,9 @@ describe('with a readiness check', () => {
 
     const run = await web.drain()
     web.replace('a1')
-    expect(await run.isBack()).toMatchObject({ well: false })
+    expect(await run.isBack()).toMatchObject({ passed: false })
     pass(30)
-    expect(await run.isBack()).toMatchObject({ well: true })
+    expect(await run.isBack()).toMatchObject({ passed: true })
     expect(web.askedPorts).toEqual([])
   })
 
@@ -184,7 +184,7 @@ describe('with a readiness check', () => {
     web.replace('a1')
     pass(100)
 
-    expect(await run.isBack()).toMatchObject({ well: false, saw: '/web lacks 1 of 3 (1 not ready)' })
+    expect(await run.isBack()).toMatchObject({ passed: false, observed: '/web lacks 1 of 3 (1 not ready)' })
   })
 })
 
@@ -199,13 +199,13 @@ describe('without any check', () => {
     web.replace('a1')
     pass(seconds - 1)
     expect(await run.isBack()).toMatchObject({
-      well: false,
-      saw: `/web lacks 1 of 3 (1 not yet running for ${text})`,
+      passed: false,
+      observed: `/web lacks 1 of 3 (1 not yet running for ${text})`,
       extraSeconds: seconds,
     })
 
     pass(1)
-    expect(await run.isBack()).toMatchObject({ well: true })
+    expect(await run.isBack()).toMatchObject({ passed: true })
   })
 
   test('young replacements on the next agent are not ended as if they served nothing', async () => {
@@ -217,8 +217,8 @@ describe('without any check', () => {
     for (const node of ['a1', 'a1', 'a1']) web.start('/web', node)
 
     expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('/web loses'),
+      passed: false,
+      observed: expect.stringContaining('/web loses'),
     })
   })
 })
@@ -229,8 +229,8 @@ test('a task that is still ending is named, and its grace period is added to the
   web.end('/web', 'a1', 'TASK_KILLING')
   web.fake.agent('a1').drain = 'DRAINING'
 
-  expect(await run.isBack()).toMatchObject({ saw: '/web lacks 1 of 3 (still ending on a1)', extraSeconds: 930 })
-  expect(await run.ask('agents/a1/drained')).toMatchObject({ well: false, extraSeconds: 900 })
+  expect(await run.isBack()).toMatchObject({ observed: '/web lacks 1 of 3 (still ending on a1)', extraSeconds: 930 })
+  expect(await run.ask('agents/a1/drained')).toMatchObject({ passed: false, extraSeconds: 900 })
 })
 
 describe('the result', () => {

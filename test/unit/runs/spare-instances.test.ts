@@ -130,7 +130,7 @@ describe('the plan', () => {
     end('/proxy', 'a4', 'TASK_KILLED')
     fake.agent('a4').drain = 'DRAINED'
 
-    expect(await run.ask('agents/a4/tasks-return')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a4/tasks-return')).toMatchObject({ passed: true })
   })
 
   test('counts a replica that is down already, and only waits for one that has just ended', async () => {
@@ -139,7 +139,7 @@ describe('the plan', () => {
     end('/db', 'a3')
     const waiting = drain(fake, ['a1'])
     expect(await needs(waiting)).toEqual([])
-    expect(await fakeRun(fake, await waiting).ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false })
+    expect(await fakeRun(fake, await waiting).ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false })
 
     pass(300)
     expect(await needs(drain(fake, ['a1']))).toEqual(['app-outage:/db'])
@@ -213,11 +213,11 @@ describe('the run', () => {
     const { fake, add, start, getApp } = cluster()
     add('/pg', ['a1'], volume)
     const run = fakeRun(fake, await maintain(fake, ['a1'], ['app-outage']))
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
     getApp('/pg').instances++
     start('/pg', 'a1', volume)
 
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false })
   })
 
   test.each([
@@ -232,12 +232,12 @@ describe('the run', () => {
       for (const node of nodes) start('/young', node)
       getApp('/young').instances = 3
       const run = fakeRun(fake, await drain(fake, ['a1']))
-      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, onlyWarns: true })
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false, onlyWarns: true })
 
       pass(300)
 
-      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
-      expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: nodes.length < 3 })
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
+      expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ passed: nodes.length < 3 })
     },
   )
 
@@ -250,7 +250,7 @@ describe('the run', () => {
     getApp('/young').instances = 3
     const run = fakeRun(fake, await drain(fake, ['a1']))
 
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: false, extraSeconds: 275 })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false, extraSeconds: 275 })
   })
 
   test('an app with one instance that has crashed lately needs its acceptance, and is then not waited for', async () => {
@@ -261,7 +261,7 @@ describe('the run', () => {
     const plan = maintain(fake, ['a1'])
 
     expect(await needs(plan)).toEqual(['app-outage'])
-    expect(await fakeRun(fake, await plan).ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await fakeRun(fake, await plan).ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
   })
 
   test('drains only once the instances have moved', async () => {
@@ -269,10 +269,10 @@ describe('the run', () => {
     add('/raft', ['a1', 'a1', 'a2'])
     const run = fakeRun(fake, await maintain(fake, ['a1']))
 
-    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ well: true })
+    expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: true })
     expect(await run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({
-      well: false,
-      saw: '/raft loses 2 of 3 instances with a1, and can spare 1',
+      passed: false,
+      observed: '/raft loses 2 of 3 instances with a1, and can spare 1',
     })
   })
 
@@ -282,8 +282,8 @@ describe('the run', () => {
     const run = fakeRun(fake, await maintain(fake, ['a1']))
     for (const name of ['a2', 'a3', 'a4']) fake.agent(name).deactivated = true
 
-    expect((await run.ask('agents/a1/can-lose-tasks')).saw).toContain('(no other agent is active)')
-    expect((await run.ask('agents/a1/drain-can-lose-tasks')).saw).toContain('(no other agent is active)')
+    expect((await run.ask('agents/a1/can-lose-tasks')).observed).toContain('(no other agent is active)')
+    expect((await run.ask('agents/a1/drain-can-lose-tasks')).observed).toContain('(no other agent is active)')
   })
 
   test.each([
@@ -363,8 +363,8 @@ describe('a move', () => {
       batches,
       getLowest: () => lowest,
       move: () =>
-        moveInstancesHandler.perform({ do: 'move-instances', ...agent, within: 60, every: 5 }, fresh(fake), step),
-      reopen: () => reopenAgentHandler.perform({ do: 'reopen-agent', ...agent }, fresh(fake), step),
+        moveInstancesHandler.perform({ type: 'move-instances', ...agent, within: 60, every: 5 }, fresh(fake), step),
+      reopen: () => reopenAgentHandler.perform({ type: 'reopen-agent', ...agent }, fresh(fake), step),
     }
   }
 
@@ -376,7 +376,7 @@ describe('a move', () => {
 
     expect(await moved.move()).toBe(`a1 is deactivated; moved ${batches.reduce((a, b) => a + b)} of /raft`)
     expect([moved.batches, moved.getLowest()]).toEqual([batches, lowest])
-    expect(await moved.run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ well: true })
+    expect(await moved.run.ask('agents/a1/drain-can-lose-tasks')).toMatchObject({ passed: true })
     const report = buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: moved.run.state })
     expect(report.text).toContain(`Lowest seen ${lowest} of ${count}: /raft.`)
   })
@@ -443,14 +443,14 @@ describe('an app that was stable', () => {
   test('pauses the run at its third crash on finished agents, until an override, and is named at the end', async () => {
     const { run, crash } = await patched()
 
-    expect(await crash('a1', 'a1')).toMatchObject({ well: true })
+    expect(await crash('a1', 'a1')).toMatchObject({ passed: true })
     expect(await crash('a1')).toMatchObject({
-      well: false,
+      passed: false,
       isFinal: true,
-      saw: '/pay was stable, and has crashed 3 times on finished agents',
+      observed: '/pay was stable, and has crashed 3 times on finished agents',
     })
     run.override('agents/a2/still-healthy')
-    expect(await crash('a1')).toMatchObject({ well: true })
+    expect(await crash('a1')).toMatchObject({ passed: true })
     expect(buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: run.state }).text).toContain(
       '4 crashes: /pay.',
     )
@@ -458,7 +458,10 @@ describe('an app that was stable', () => {
 
   test('only gets a warning if it crashes on an untouched agent too', async () => {
     const { crash } = await patched()
-    expect(await crash('a1', 'a4', 'a1', 'a1')).toMatchObject({ well: true, warning: expect.stringContaining('/pay') })
+    expect(await crash('a1', 'a4', 'a1', 'a1')).toMatchObject({
+      passed: true,
+      warning: expect.stringContaining('/pay'),
+    })
   })
 
   const deploy = ({ getApp }: Pick<ReturnType<typeof cluster>, 'getApp'>) =>
@@ -469,7 +472,7 @@ describe('an app that was stable', () => {
     deploy(made)
 
     expect(await made.crash('a1', 'a1', 'a1')).toMatchObject({
-      well: true,
+      passed: true,
       warning: expect.stringContaining('/pay began to crash after a deployment'),
     })
     const report = buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: made.run.state })
@@ -485,10 +488,10 @@ describe('an app that was stable', () => {
     deploy(made)
     made.start('/pay', 'a4')
 
-    expect(await made.crash('a1', 'a1')).toMatchObject({ well: true })
+    expect(await made.crash('a1', 'a1')).toMatchObject({ passed: true })
     expect(await made.crash('a1')).toMatchObject({
-      well: false,
-      saw: '/pay has run well on untouched agents, and has crashed 3 times on finished agents',
+      passed: false,
+      observed: '/pay has run well on untouched agents, and has crashed 3 times on finished agents',
     })
   })
 
@@ -503,7 +506,7 @@ describe('an app that was stable', () => {
     made.start('/pay', 'a4')
     pass(40)
 
-    expect(await made.crash('a1')).toMatchObject({ well: false })
+    expect(await made.crash('a1')).toMatchObject({ passed: false })
   })
 
   test.each([
@@ -517,7 +520,7 @@ describe('an app that was stable', () => {
     pass(60)
     afterwards(made)
 
-    expect(await made.crash()).toMatchObject({ well: true })
+    expect(await made.crash()).toMatchObject({ passed: true })
   })
 
   test('only gets a warning in a new version that crashes on an untouched agent too', async () => {
@@ -525,7 +528,7 @@ describe('an app that was stable', () => {
     deploy(made)
     made.start('/pay', 'a4')
 
-    expect(await made.crash('a4', 'a1', 'a1', 'a1')).toMatchObject({ well: true, warning: expect.any(String) })
+    expect(await made.crash('a4', 'a1', 'a1', 'a1')).toMatchObject({ passed: true, warning: expect.any(String) })
   })
 
   test('has its crashes counted wherever they are, also if it lacked an instance at the plan', async () => {
@@ -543,7 +546,7 @@ describe('an app that was stable', () => {
       start('/pay', 'a4', {}, 15)
       end('/pay', 'a4')
     })
-    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ well: true })
+    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ passed: true })
   })
 
   test('is one whose earlier crash another task has outlasted, and that crash excuses nothing', async () => {
@@ -552,19 +555,19 @@ describe('an app that was stable', () => {
       end('/pay', 'a4')
       pass(4000)
     })
-    expect(await crash('a1', 'a1')).toMatchObject({ well: true })
-    expect(await crash('a1')).toMatchObject({ well: false })
+    expect(await crash('a1', 'a1')).toMatchObject({ passed: true })
+    expect(await crash('a1')).toMatchObject({ passed: false })
   })
 
   test('may crash while a service is down whose outage was accepted', async () => {
     const { run, crash, end, start } = await patched(({ add }) => add('/pg', ['a2'], volume))
     run.begin('a2')
     end('/pg', 'a2', 'TASK_KILLED')
-    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ well: true })
+    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ passed: true })
 
     start('/pg', 'a2', volume)
     await crash('a1')
-    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ well: false })
+    expect(await crash('a1', 'a1', 'a1')).toMatchObject({ passed: false })
   })
 
   test('the soak says what has run on the canary', async () => {
@@ -572,9 +575,9 @@ describe('an app that was stable', () => {
     end('/web', 'a1', 'TASK_KILLED')
     start('/web', 'a2')
     pass(30)
-    expect((await run.ask('agents/still-healthy')).saw).toContain('a1 runs no service')
+    expect((await run.ask('agents/still-healthy')).observed).toContain('a1 runs no service')
     start('/pay', 'a1')
-    expect((await run.ask('agents/still-healthy')).saw).toContain('a1 runs /pay')
+    expect((await run.ask('agents/still-healthy')).observed).toContain('a1 runs /pay')
 
     const { text } = buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: run.state })
     expect(text).toContain('The soak has tested /pay on a1.')

@@ -21,10 +21,10 @@ const run = '2026-11-20T020000Z-7f3a'
 const node = 'm2'
 const part = 'masters/m2/work'
 const script = { url: 'http://bootstrap.example/up.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
-const upgrade: Action = { do: 'upgrade-node', node, role: 'master', script }
-const restart = { do: 'restart-node', node, role: 'master' } as const
+const upgrade: Action = { type: 'upgrade-node', node, role: 'master', script }
+const restart = { type: 'restart-node', node, role: 'master' } as const
 const install: Action = {
-  ...{ do: 'install-node', node, address: '127.0.0.12', role: 'master', version: '2.1.1' },
+  ...{ type: 'install-node', node, address: '127.0.0.12', role: 'master', version: '2.1.1' },
   ...{ url: script.url, sha256: script.sha256, resolvers: [] },
 }
 const started: RunEvent = { event: 'step-started', part }
@@ -60,7 +60,7 @@ async function abandon(action: Action = upgrade, events = failed, runbook: DcosP
   const journal = await createJournal(getFolder(), systemClock)
   await journal.append([
     { event: 'run-started', run, plan, by: { user: 'ops', host: 'desk', pid: 7, token: 1 } },
-    { event: 'lane-started', rolling: 'masters', node, because: 'its turn' },
+    { event: 'lane-started', rolling: 'masters', node, reason: 'its turn' },
     ...events,
   ])
   await journal.close()
@@ -80,8 +80,8 @@ test.each<[string, Action, readonly RunEvent[]]>([
   ['an upgrade has failed', upgrade, failed],
   ['an upgrade waits for its checks', upgrade, finished],
   ['a restart was cut off', restart, [started]],
-  ['a command has failed', { do: 'run-command', node, command: 'true', timeLimit: 9 }, failed],
-  ['a reboot is over', { do: 'reboot-node', node, onlyIfNeeded: false, timeLimit: 9 }, finished],
+  ['a command has failed', { type: 'run-command', node, command: 'true', timeLimit: 9 }, failed],
+  ['a reboot is over', { type: 'reboot-node', node, onlyIfNeeded: false, timeLimit: 9 }, finished],
   ['a new installation waits for its checks', install, finished],
 ])('a stopped node is started if %s', async (_, action, events) => {
   expect(await abandon(action, events)).toMatchObject({
@@ -104,7 +104,7 @@ test.each<[string, Action, readonly RunEvent[], DcosPlan['runbook']?]>([
 
 test('a member of an ensemble has no DC/OS to start', async () => {
   fake = { ...fake, ctx: { ...fake.ctx, file: { ...fake.ctx.file, kind: 'zookeeper' } } }
-  const reboot = { do: 'reboot-node', node, onlyIfNeeded: false, timeLimit: 9 } as const
+  const reboot = { type: 'reboot-node', node, onlyIfNeeded: false, timeLimit: 9 } as const
 
   expect(await abandon(reboot, finished)).toMatchObject({ nodes: [], isUp: false })
 })

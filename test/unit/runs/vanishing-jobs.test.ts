@@ -25,7 +25,7 @@ async function begin(upgrade = {}, setUp: () => unknown = () => runMetronome('0.
   const fake = fakeContext({ file: { upgrade } })
   const flags = { names: [], masters: true, agents: true, reason: 'test' }
   const run = fakeRun(fake, await getRolloutStrategy(fake.ctx).planRestart(fake.ctx, flags))
-  expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ well: true })
+  expect(await run.ask('masters/m2/still-healthy')).toMatchObject({ passed: true })
   const report = () => buildRunReport({ run: 'r', outcome: { run: 'finished' }, state: run.state })
   return { ...run, report }
 }
@@ -36,7 +36,7 @@ test('jobs that are deleted are one line of the result', async () => {
   const run = await begin()
   runMetronome('0.5.71', ['report', 'clean-up'])
 
-  expect(await run.ask(afterMasters)).toMatchObject({ well: true })
+  expect(await run.ask(afterMasters)).toMatchObject({ passed: true })
   expect(run.report()).toMatchObject({
     text: expect.stringContaining('Jobs deleted during the run: ci.a, ci.b.'),
     json: { deletedJobs: ['ci.a', 'ci.b'] },
@@ -48,12 +48,12 @@ test('most jobs at once pause before any node, until that is overridden', async 
   runMetronome('0.5.71', ['report'])
 
   expect(await run.ask(beforeMaster)).toMatchObject({
-    well: false,
+    passed: false,
     isFinal: true,
-    saw: expect.stringContaining('clean-up'),
+    observed: expect.stringContaining('clean-up'),
   })
   run.override(beforeMaster)
-  expect(await run.ask(afterMasters)).toMatchObject({ well: true })
+  expect(await run.ask(afterMasters)).toMatchObject({ passed: true })
   expect(run.report().text).toContain('--only metronome')
 })
 
@@ -61,24 +61,24 @@ test('one job that goes with the old version lets the masters finish, and pauses
   const run = await begin()
   runMetronome('0.6.48', all.slice(1))
 
-  expect(await run.ask(beforeMaster)).toMatchObject({ well: true })
+  expect(await run.ask(beforeMaster)).toMatchObject({ passed: true })
   expect(await run.ask(afterMasters)).toMatchObject({
-    saw: 'job report has vanished while Metronome got its new version',
+    observed: 'job report has vanished while Metronome got its new version',
   })
   runMetronome('0.6.48', all)
-  expect(await run.ask(afterMasters)).toMatchObject({ well: true })
+  expect(await run.ask(afterMasters)).toMatchObject({ passed: true })
 })
 
 test('jobs of an ignored group never count', async () => {
   const run = await begin({ ignoredGroups: ['/ci'] })
   runMetronome('0.6.48', ['report', 'clean-up'])
 
-  expect(await run.ask(afterMasters)).toMatchObject({ well: true })
+  expect(await run.ask(afterMasters)).toMatchObject({ passed: true })
 })
 
 test('a Metronome that has shown jobs must answer, and no other', async () => {
   const [withJobs, without] = [await begin(), await begin({}, stopMetronome)]
 
-  expect(await withJobs.ask(afterMasters)).toMatchObject({ well: false, unknown: true })
-  expect(await without.ask(afterMasters)).toMatchObject({ well: true })
+  expect(await withJobs.ask(afterMasters)).toMatchObject({ passed: false, unknown: true })
+  expect(await without.ask(afterMasters)).toMatchObject({ passed: true })
 })

@@ -245,13 +245,13 @@ test('a backup by hand is no result of the schedule, and does not hide that it n
 test.each([
   ['hides no failed night', 4, 0, ['the last backup failed (FAILED, exit 4)']],
   ['that fails is no failed night', 0, 4, []],
-])('a backup by hand %s', async (_, nightExit, handExit, wanted) => {
+])('a backup by hand %s', async (_, nightExit, handExit, expected) => {
   const { problems, good, last } = await host()
   await good(at(21, 9))
   await last({ ended: endedOn(21, 2, nightExit) })
   await last({ isScheduled: false, ended: endedOn(21, 9, handExit) })
 
-  expect(await problems(at(21, 12))).toEqual(wanted)
+  expect(await problems(at(21, 12))).toEqual(expected)
 })
 
 test("the record of an earlier release counts as the schedule's, also after a backup by hand", async () => {

@@ -89,9 +89,9 @@ test.for([
   ['Result=exit-code ExecMainStatus=2', 'Error: no Node.js.\nTry this:\n  * x', '(exit 2): no Node.js'],
   ['Result=exit-code ExecMainStatus=200', 'Failed at step CHDIR', '(exit 200): Failed at step CHDIR'],
   ['Result=timeout ExecMainStatus=15', '', '(timeout)'],
-] as const)('a unit that failed with %s, although the trial works', async ([unit, journal, says]) => {
+] as const)('a unit that failed with %s, although the trial works', async ([unit, journal, message]) => {
   expect((await host('systemd', unit, journal).failure())?.what).toBe(
-    `the last start of dcosctl-backup-lab.service failed ${says}`,
+    `the last start of dcosctl-backup-lab.service failed ${message}`,
   )
 })
 

@@ -9,8 +9,8 @@ import { scratch } from '../../utils/scratch.ts'
 test('the suggested mkdir makes exactly the missing directory', () => {
   const [cwd, name] = [scratch(), "R&D's backups > old"]
 
-  const { remedy = '' } = directoryStoreError(join(cwd, name), "can't list", { code: 'ENOENT' })
-  execFileSync('sh', ['-c', String(remedy).slice(String(remedy).indexOf('mkdir'))], { cwd })
+  const { suggestion = '' } = directoryStoreError(join(cwd, name), "can't list", { code: 'ENOENT' })
+  execFileSync('sh', ['-c', String(suggestion).slice(String(suggestion).indexOf('mkdir'))], { cwd })
 
   expect(readdirSync(cwd)).toEqual([name])
 })

@@ -55,7 +55,7 @@ test('a folder that is not there, such as a share that is not mounted, is not ta
 
   await expect(store.check()).rejects.toMatchObject({
     kind: 'no-such-place',
-    remedy: expect.stringContaining('mount'),
+    suggestion: expect.stringContaining('mount'),
   })
   await expect(store.put('x', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ kind: 'no-such-place' })
   await expect(keys(store, '')).rejects.toMatchObject({ kind: 'no-such-place' })

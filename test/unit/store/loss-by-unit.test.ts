@@ -182,13 +182,13 @@ test.each<[Paths, string, string]>([
   [bigKafka('/kafka'), '/kafka', 'has no /kafka, which Kafka had in'],
   [bigKafka(''), '/brokers/topics', 'has no /brokers/topics, which Kafka had in'],
   [plain('/a/b/c', 40), '/a/b', 'has 1 znode in /a, down from 43 in'],
-])('the loss is named, and its undelete comes first: %#', async (paths, deleted, says) => {
+])('the loss is named, and its undelete comes first: %#', async (paths, deleted, message) => {
   const { losses } = await play([...largeSolr, ...paths], without([...largeSolr, ...paths, '/a'], deleted))
   const [withSsh, byPort] = (['dcos', 'connection-string'] as const).map(kind =>
     suggestAboutLosses({ kind }, losses).map(toStoredSuggestion),
   )
 
-  expect(describeLosses(losses)).toBe(`${says} ${nameOn(10)}`)
+  expect(describeLosses(losses)).toBe(`${message} ${nameOn(10)}`)
   expect(withSsh?.[0]).toContain(`dcosctl restore --only path:${deleted} --undelete`)
   expect(byPort?.join()).not.toContain('--undelete')
 })

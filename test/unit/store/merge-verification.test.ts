@@ -67,7 +67,7 @@ describe('the damaged objects', () => {
   test.each(cases)(
     'are stored by name, and read from the words of an older record: %s is %s',
     (object, fault, damaged) => {
-      const { why, ...fields } = describeFindings([{ object, fault, saw: 'x', wanted: 'y' }], manifest)
+      const { why, ...fields } = describeFindings([{ object, fault, observed: 'x', expected: 'y' }], manifest)
       const older = migrateVerificationRecord({ failed: { level: 'stored', why } }) as VerificationRecord
 
       expect(listFailedObjects({ level: 'stored', why: 'other words', ...fields }, manifest)).toEqual(damaged)

@@ -40,7 +40,7 @@ test('a store at a place where a share is missing is refused, read and written, 
     () => store.put('x', bytesToStream(Buffer.from('x'))),
     () => keys(store, ''),
   ])
-    await expect(work()).rejects.toMatchObject({ kind: 'no-such-place', remedy: expect.stringContaining('mount ') })
+    await expect(work()).rejects.toMatchObject({ kind: 'no-such-place', suggestion: expect.stringContaining('mount ') })
 })
 
 test('this host says what it mounts', async () => {

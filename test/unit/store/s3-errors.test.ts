@@ -15,7 +15,7 @@ test.for([
 
   expect(error.kind).toBe('unreachable')
   expect(error.message).toContain(why)
-  expect(error.remedy).toContain(next)
+  expect(error.suggestion).toContain(next)
 })
 
 test.for([
@@ -33,8 +33,8 @@ test.for([
   const $metadata = name === 'CredentialsProviderError' ? {} : { httpStatusCode: 403 }
   const error = Object.assign(new Error('no'), { name, $metadata })
 
-  const { remedy } = s3Error({ ...place, accessKeyId, configKey: 'copies.far' }, "can't list", error)
+  const { suggestion } = s3Error({ ...place, accessKeyId, configKey: 'copies.far' }, "can't list", error)
 
-  expect(remedy).toContain(advice)
-  expect(String(remedy).includes('AWS_')).toBe('AWS_ACCESS_KEY_ID' in env)
+  expect(suggestion).toContain(advice)
+  expect(String(suggestion).includes('AWS_')).toBe('AWS_ACCESS_KEY_ID' in env)
 })

@@ -70,7 +70,7 @@ test.for(operations.flatMap(on => passing.map(fault => [on, fault] as const)))(
     expect(error).toMatchObject({ name: 'StoreError', kind: errorKinds[fault.name] })
     expect(String(error)).toMatch(/can't (write|read|list|create|remove)/)
     expect(String(error)).not.toContain('UnknownError')
-    expect(error).toHaveProperty('remedy', expect.stringMatching(/\w/))
+    expect(error).toHaveProperty('suggestion', expect.stringMatching(/\w/))
   },
 )
 

@@ -75,7 +75,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
   ])
   await expect(verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     kind: 'archived',
-    remedy: expect.stringContaining('restore-object'),
+    suggestion: expect.stringContaining('restore-object'),
   })
 })
 
@@ -87,7 +87,7 @@ test.for(['manifest.json', 'mesos/state.json.zst'])(
     const where = `--bucket backups --region us-east-1 --endpoint-url ${double.endpoint}`
 
     await expect(store.get(`orchard/${oldest}/${name}`)).rejects.toMatchObject({
-      remedy: expect.stringContaining(
+      suggestion: expect.stringContaining(
         `:  aws s3api list-objects-v2 ${where} --prefix 'our team/orchard/' --query 'Contents[].[StorageClass,Key]' --output text | grep -E '^(GLACIER|DEEP_ARCHIVE).*${oldest}' | while read -r class key; do aws s3api restore-object ${where} --key "$key" --restore-request Days=7; done`,
       ),
     })
@@ -106,7 +106,7 @@ test('each kind of write finds out that the bucket demands encryption, and leave
   ])
     await expect(write()).rejects.toMatchObject({
       kind: 'denied',
-      remedy: expect.stringContaining('under copies.offsite.s3:  serverSide: AES256'),
+      suggestion: expect.stringContaining('under copies.offsite.s3:  serverSide: AES256'),
     })
   expect(await Array.fromAsync(store.list(''))).toEqual([])
 })
@@ -123,14 +123,14 @@ test.each([
   const store = await openStore(addressWith(double, {}))
 
   await expect(store.put('a', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({
-    remedy: expect.stringContaining(`serverSide: { kmsKey: ${advised} }`),
+    suggestion: expect.stringContaining(`serverSide: { kmsKey: ${advised} }`),
   })
 })
 
 test('encryption is not blamed for another refusal', async () => {
   const { double, store } = await doubleStore()
   const put = () => store.put('secret/a', bytesToStream(Buffer.from('x')))
-  const listsPermissions = { kind: 'denied', remedy: expect.stringContaining('dcosctl needs s3:GetObject') }
+  const listsPermissions = { kind: 'denied', suggestion: expect.stringContaining('dcosctl needs s3:GetObject') }
 
   double.inject({ fault: { name: 'access-denied' }, key: 'secret/' })
   await expect(put()).rejects.toMatchObject(listsPermissions)
@@ -151,7 +151,10 @@ test.for([
 ] as const)('storage class %s fails the check before a backup begins', async ([storageClass, advice]) => {
   const store = await openStore(addressWith((await doubleStore()).double, { storageClass }))
 
-  await expect(store.check()).rejects.toMatchObject({ kind: 'unsupported', remedy: expect.stringContaining(advice) })
+  await expect(store.check()).rejects.toMatchObject({
+    kind: 'unsupported',
+    suggestion: expect.stringContaining(advice),
+  })
   expect(await Array.fromAsync(store.list(''))).toEqual([])
 })
 
@@ -161,7 +164,7 @@ test.for([
 ] as const)('prune keeps locked backups: %s', async ([habit, options]) => {
   const { prune } = await threeBackups({ buckets: locking, habits: [habit] }, options)
 
-  const locked = { isKept: true, because: expect.stringContaining('by Object Lock') }
+  const locked = { isKept: true, reason: expect.stringContaining('by Object Lock') }
   expect((await prune()).decisions).toMatchObject([locked, locked, { isKept: true }])
 })
 

@@ -100,7 +100,7 @@ describe.each(['the cluster file', 'AWS_PROFILE'])('a profile named in %s', plac
     const { error, s3, service = '' } = await list(login, hangUp)
 
     expect(error.message).toContain(reason.replace('URL', service))
-    expect(`${error.message} ${error.remedy}`).not.toContain(s3)
+    expect(`${error.message} ${error.suggestion}`).not.toContain(s3)
   })
 
   test.for([
@@ -113,7 +113,7 @@ describe.each(['the cluster file', 'AWS_PROFILE'])('a profile named in %s', plac
     )
 
     expect(error.message).toContain(`role/backup: STS at ${service} ${reason}`)
-    expect(error.remedy).toContain(advice)
+    expect(error.suggestion).toContain(advice)
     expect(error.kind).not.toBe('not-found')
   })
 

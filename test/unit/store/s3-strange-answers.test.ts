@@ -37,7 +37,7 @@ test.for([
 
   await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({
     message: expect.stringContaining('not as S3 does'),
-    remedy: expect.stringContaining('store.s3.endpoint'),
+    suggestion: expect.stringContaining('store.s3.endpoint'),
   })
 })
 
@@ -67,8 +67,8 @@ test.for([{}, { objectLock }])('suspended versioning is not safe, with %j', asyn
   const { ctx } = await mockServer(versioning('Suspended'), { more })
 
   expect(await assessBackupStoreSafety(ctx)).toEqual({
-    saw: expect.stringContaining('is suspended'),
-    remedy: 'switch on versioning for the bucket',
+    observed: expect.stringContaining('is suspended'),
+    suggestion: 'switch on versioning for the bucket',
   })
 })
 
@@ -76,7 +76,7 @@ test('Object Lock keeps versions: it does not refuse to delete', async () => {
   const { ctx } = await mockServer(versioning('Enabled'), { more: { objectLock } })
 
   expect(await assessBackupStoreSafety(ctx)).toEqual({
-    saw: expect.stringContaining('keeps locked versions of what is deleted'),
+    observed: expect.stringContaining('keeps locked versions of what is deleted'),
   })
 })
 
@@ -87,5 +87,5 @@ test.for([
   const { ctx } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
   const store = await getContextForStore(ctx, 'offsite').store()
 
-  await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
+  await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({ suggestion: expect.stringContaining(key) })
 })

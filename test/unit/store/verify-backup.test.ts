@@ -85,7 +85,7 @@ test('a truncated manifest is named, and the list calls the backup damaged', asy
   await truncate(path('manifest.json'), 300)
 
   expect((await verify()).findings).toMatchObject([
-    { object: 'manifest.json', fault: 'flipped', saw: expect.stringContaining('cut off') },
+    { object: 'manifest.json', fault: 'flipped', observed: expect.stringContaining('cut off') },
   ])
   expect(await listBackups(store, cluster)).toMatchObject({ whole: [], damaged: [{ backup }], leftovers: [] })
 })
@@ -99,7 +99,7 @@ test('the manifest of another backup is not taken for its own', async () => {
   )
 
   expect((await verify()).findings).toMatchObject([
-    { object: 'manifest.json', saw: 'it is the manifest of 2026-11-21T020000Z-0000' },
+    { object: 'manifest.json', observed: 'it is the manifest of 2026-11-21T020000Z-0000' },
   ])
 })
 
@@ -137,7 +137,7 @@ test('content that its decoder refuses is named with the reason, even if it did 
   }
 
   expect((await verify({ decode })).findings).toMatchObject([
-    { object: 'zookeeper/files.tar.zst', fault: 'not decodable', saw: 'log.101 is torn at byte 77' },
+    { object: 'zookeeper/files.tar.zst', fault: 'not decodable', observed: 'log.101 is torn at byte 77' },
   ])
 })
 

@@ -55,11 +55,11 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
     const [, second, third] = [take(late), take(late), take(late)]
 
     const status = await getBackupStatus(ctx, Promise.resolve([]))
-    const fresh = await backupFreshCheck({ ask: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
+    const fresh = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
     const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
     expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
-    expect(fresh).toMatchObject({ well: true })
+    expect(fresh).toMatchObject({ passed: true })
     expect(list).toContain("The store's clock was")
     expect(list).not.toContain('Wrongly dated')
     expect(await prune()).toEqual([second, third])
@@ -172,7 +172,7 @@ test("while this host's clock is behind, good backups are not blamed", async () 
 
 describe("a run's last check", () => {
   const ask = (ctx: Parameters<typeof backupFreshCheck>[1], run: string) =>
-    backupFreshCheck({ ask: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
+    backupFreshCheck({ type: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
       run,
       dropped: new Set(),
       held: new Set(),
@@ -183,7 +183,7 @@ describe("a run's last check", () => {
     take()
     const own = take({ storeOffMs: -hourMs })
 
-    expect(await ask(ctx, own)).toMatchObject({ well: true, saw: expect.stringContaining(own) })
+    expect(await ask(ctx, own)).toMatchObject({ passed: true, observed: expect.stringContaining(own) })
   })
 
   test('does not pass with the previous backup, but with a later one', async () => {
@@ -192,9 +192,9 @@ describe("a run's last check", () => {
     const own = take()
     await store.delete([`orchard/${own}/zookeeper/files.tar.zst`])
 
-    expect(await ask(ctx, own)).toMatchObject({ well: false, saw: `${own}: zookeeper/files.tar.zst is missing` })
+    expect(await ask(ctx, own)).toMatchObject({ passed: false, observed: `${own}: zookeeper/files.tar.zst is missing` })
     const later = take()
-    expect(await ask(ctx, own)).toMatchObject({ well: true, saw: expect.stringContaining(later) })
+    expect(await ask(ctx, own)).toMatchObject({ passed: true, observed: expect.stringContaining(later) })
   })
 })
 

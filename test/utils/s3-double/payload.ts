@@ -19,8 +19,8 @@ export function payloadOf(raw: Buffer, headers: ReadonlyMap<string, string>, see
     : { bytes: raw, trailers: new Map<string, string>() }
   if (/^[0-9a-f]{64}$/.test(declared)) {
     if (hex(bytes) !== declared) {
-      const says = "The provided 'x-amz-content-sha256' header does not match what was computed."
-      throw new Refusal(400, 'XAmzContentSHA256Mismatch', says)
+      const message = "The provided 'x-amz-content-sha256' header does not match what was computed."
+      throw new Refusal(400, 'XAmzContentSHA256Mismatch', message)
     }
   } else if (declared !== 'UNSIGNED-PAYLOAD' && !declared.startsWith('STREAMING-')) {
     throw invalid('x-amz-content-sha256 must be UNSIGNED-PAYLOAD, STREAMING-… or a valid sha256 value.')

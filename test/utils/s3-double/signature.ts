@@ -38,8 +38,8 @@ export function checkSignature(request: Signed, secrets: ReadonlyMap<string, str
     throw new Refusal(400, 'AuthorizationHeaderMalformed', 'The credential scope is not one of S3 and of this day.')
   }
   if (Math.abs(momentOf(at) - now.getTime()) > mostSkew) {
-    const says = 'The difference between the request time and the current time is too large.'
-    throw new Refusal(403, 'RequestTimeTooSkewed', says)
+    const message = 'The difference between the request time and the current time is too large.'
+    throw new Refusal(403, 'RequestTimeTooSkewed', message)
   }
   const signedNames = names.split(';')
   const mustBeSigned = [...request.headers.keys()].filter(name => name === 'host' || name.startsWith('x-amz-'))
@@ -65,9 +65,9 @@ export function checkSignature(request: Signed, secrets: ReadonlyMap<string, str
   const key = signingKey(secret, day, region)
   const wanted = sign(key, ['AWS4-HMAC-SHA256', at, scope, hex(canonical)].join('\n'))
   if (!timingSafeEqual(Buffer.from(wanted), Buffer.from(signature))) {
-    const says =
+    const message =
       'The request signature we calculated does not match the signature you provided. Check your key and signing method.'
-    throw new Refusal(403, 'SignatureDoesNotMatch', says)
+    throw new Refusal(403, 'SignatureDoesNotMatch', message)
   }
   return { key, at, scope, signature }
 }

@@ -18,8 +18,8 @@ import { scratchSuperUserAuth } from './scratch-server.ts'
 
 interface Difference {
   readonly path: string
-  readonly saw: string
-  readonly wanted: string
+  readonly observed: string
+  readonly expected: string
 }
 
 export interface ScratchServerComparison {
@@ -71,7 +71,7 @@ export async function compareScratchZookeeperWithBackup(
       }
       diffCount++
       if (firstDiffs.length < maxReportedDifferences)
-        firstDiffs.push({ path: znodeKeyToPath(znodeKey), saw: `${fieldName} ${actual}`, wanted: expected })
+        firstDiffs.push({ path: znodeKeyToPath(znodeKey), observed: `${fieldName} ${actual}`, expected })
       return
     }
   }

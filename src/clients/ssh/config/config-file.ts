@@ -13,7 +13,7 @@ export interface SshConfigLine extends SshConfigDirective {
 
 export interface UntrustedSshFile {
   readonly reason: string
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 export interface SshConfigFile {
@@ -47,12 +47,12 @@ function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: numb
   if (uid !== 0 && uid !== ownUid)
     return {
       reason: `${path} belongs to user ${uid}, not to you or root`,
-      remedy: suggest`if you trust what it says, make it yours:  sudo chown ${ownUid} ${path}`,
+      suggestion: suggest`if you trust what it says, make it yours:  sudo chown ${ownUid} ${path}`,
     }
   if (mode & groupOrWorldWriteBits)
     return {
       reason: `others can write ${path}`,
-      remedy: suggest`if you trust what it says, protect it:  chmod go-w ${path}`,
+      suggestion: suggest`if you trust what it says, protect it:  chmod go-w ${path}`,
     }
   return undefined
 }
@@ -60,10 +60,10 @@ function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: numb
 /** A line that dcosctl would have to follow, but can't. */
 export class SshConfigLineError extends OperationError {
   override name = 'SshConfigLineError'
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 
   constructor({ location }: Pick<SshConfigLine, 'location'>, message: string, suggestion: Suggestion) {
     super(`${location}: ${message}`)
-    this.remedy = suggestion
+    this.suggestion = suggestion
   }
 }

@@ -26,7 +26,8 @@ export function buildProxyCommand(
   tokenValues: SshTokenValues,
   unsafeFile: UntrustedSshFile | undefined,
 ): ProxyCommand {
-  if (unsafeFile) throw new SshConfigLineError(line, `ProxyCommand is not run: ${unsafeFile.reason}`, unsafeFile.remedy)
+  if (unsafeFile)
+    throw new SshConfigLineError(line, `ProxyCommand is not run: ${unsafeFile.reason}`, unsafeFile.suggestion)
   const expandedCommand = line.rawValue.replaceAll(/%(.?)/g, (tokenText, tokenLetter: string) => {
     const tokenValue = /[%hknpr]/.test(tokenLetter) ? getTokenValue(tokenLetter, tokenValues) : undefined
     if (tokenValue === undefined)

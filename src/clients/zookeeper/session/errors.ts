@@ -19,10 +19,10 @@ export class NotEmptyError extends ZooKeeperError {}
 /** A server is up and said no. */
 export class ZookeeperAnswerError extends ZooKeeperError {
   /** What the operator can do about it. */
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
   constructor(message: string, suggestion: Suggestion) {
     super(message)
-    this.remedy = suggestion
+    this.suggestion = suggestion
   }
 }
 
@@ -188,7 +188,7 @@ export function toZookeeperError(error: number, requestLabel: string, connection
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
-export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly remedy: Suggestion }>()
+export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly suggestion: Suggestion }>()
 
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
@@ -198,7 +198,10 @@ export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   if (alertText === undefined || alertText === 'internal error') return undefined
   const fault = error instanceof Error && /certificate|unknown ca/.test(alertText) && clientCertificateFaults.get(error)
   if (fault)
-    return new ZookeeperTlsError(`the server refused the TLS connection (${alertText}): ${fault.what}`, fault.remedy)
+    return new ZookeeperTlsError(
+      `the server refused the TLS connection (${alertText}): ${fault.what}`,
+      fault.suggestion,
+    )
   return new ZookeeperTlsError(
     `the server refused the TLS connection (${alertText})`,
     alertText === 'protocol version'

@@ -73,14 +73,20 @@ function findLikelyFault({ subject, issuer: clientIssuer, validFromDate, validTo
   const name = `the client certificate ${formatName(subject)}`
   const toRemedy = (advice: string) => adviseTlsSetting(`${advice}, and name it`, 'cert')
   if (validToDate.getTime() < Date.now())
-    return { what: `${name} expired at ${validToDate.toISOString()}`, remedy: toRemedy('get a new one') }
+    return { what: `${name} expired at ${validToDate.toISOString()}`, suggestion: toRemedy('get a new one') }
   if (validFromDate.getTime() > Date.now())
-    return { what: `${name} is valid only from ${validFromDate.toISOString()}`, remedy: 'wait, or correct the clocks' }
+    return {
+      what: `${name} is valid only from ${validFromDate.toISOString()}`,
+      suggestion: 'wait, or correct the clocks',
+    }
   if (keyUsage && !keyUsage.includes(clientAuthUsage))
-    return { what: `${name} is not for clients`, remedy: toRemedy('get one with the extended key usage clientAuth') }
+    return {
+      what: `${name} is not for clients`,
+      suggestion: toRemedy('get one with the extended key usage clientAuth'),
+    }
   return {
     what: `it may not trust ${formatName(clientIssuer)}, which signed ${name}`,
-    remedy: addIntermediateCas,
+    suggestion: addIntermediateCas,
   }
 }
 

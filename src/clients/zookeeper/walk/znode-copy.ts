@@ -27,10 +27,10 @@ import { formatApiZnodeLine } from './znode-line.ts'
  */
 export class UnreadableZnodesError extends OperationError {
   override readonly name = 'UnreadableZnodesError'
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
   constructor(message: string, suggestion: Suggestion) {
     super(message)
-    this.remedy = suggestion
+    this.suggestion = suggestion
   }
 }
 

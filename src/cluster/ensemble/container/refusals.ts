@@ -55,17 +55,17 @@ export const anonymousVolumesRisk = 'anonymous-volumes'
  */
 export function assessLooseData(
   members: readonly (readonly [EnsembleMember, ZookeeperSetup])[],
-): { readonly nodes: readonly string[]; readonly message: string; readonly remedy: Suggestion } | undefined {
+): { readonly nodes: readonly string[]; readonly message: string; readonly suggestion: Suggestion } | undefined {
   const find = (kind: 'none' | 'anonymous') => {
     const loose = members.filter(([, setup]) => listLooseFolders(setup, kind).length > 0)
-    const [remedy] = loose.flatMap(([member, setup]) => suggestMovingToBindMounts(member, setup) ?? [])
+    const [suggestion] = loose.flatMap(([member, setup]) => suggestMovingToBindMounts(member, setup) ?? [])
     const nodes = loose.map(([{ name }]) => name)
     const folders = formatFullList([...new Set(loose.flatMap(([, setup]) => listLooseFolders(setup, kind)))])
     const place = kind === 'none' ? 'no volume' : 'an anonymous volume, which the next container may not get'
     const message = `Your command may recreate the container on ${formatFullList(nodes)}, and its data in ${folders} is on ${place}.`
-    return remedy === undefined ? undefined : { nodes, message, remedy }
+    return suggestion === undefined ? undefined : { nodes, message, suggestion }
   }
   const unmounted = find('none')
-  if (unmounted) throw refusedError(unmounted.message, unmounted.remedy)
+  if (unmounted) throw refusedError(unmounted.message, unmounted.suggestion)
   return find('anonymous')
 }

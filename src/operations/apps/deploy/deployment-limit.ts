@@ -17,7 +17,7 @@ const pollIntervalMs = 2_000
  * Wraps a handler to retry while Marathon has too many deployments. It probes before each retry, because others may
  * change the app meanwhile.
  */
-export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly within: number }>(
+export const retryOnDeploymentLimit = <A extends { readonly type: string; readonly within: number }>(
   wrappedHandler: EngineActionHandler<A, ClusterContext>,
 ): EngineActionHandler<A, ClusterContext> => ({
   ...wrappedHandler,

@@ -22,12 +22,12 @@ export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods, 
   const { marathon } = await findMarathonLeader(ctx)
   const unhealthyTexts = await describeUnhealthyApps(marathon, { apps, pods })
   const expected = 'all instances healthy, no deployment running'
-  if (unhealthyTexts.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted: expected }
+  if (unhealthyTexts.length === 0) return { passed: true, observed: `${apps.length + pods.length} running`, expected }
   return {
-    well: false,
-    saw: formatShortList(unhealthyTexts, '; '),
-    wanted: expected,
-    remedy: suggest`find out why:  dcos marathon app show ID`,
+    passed: false,
+    observed: formatShortList(unhealthyTexts, '; '),
+    expected,
+    suggestion: suggest`find out why:  dcos marathon app show ID`,
     ...(onlyWarns ? { onlyWarns, down: unhealthyTexts } : atThisGate(unhealthyTexts)),
   }
 }
@@ -48,16 +48,17 @@ export const getsTrafficCheck: GateCheck<'gets-traffic'> = async (
     (await findBalancerServices(ctx, balancerTasks.flat())).map(balancer => readTraffic(balancer, newTasks, oldTasks)),
   )
   const servingBalancerReports = trafficPerBalancer.filter(({ servesEitherApp }) => servesEitherApp)
-  const wanted = `${instances} of ${app} get traffic${oldAppId === null ? '' : `, nothing is left on ${oldAppId}`}`
-  if (servingBalancerReports.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
+  const expected = `${instances} of ${app} get traffic${oldAppId === null ? '' : `, nothing is left on ${oldAppId}`}`
+  if (servingBalancerReports.length === 0)
+    return { passed: false, observed: `no Marathon-LB sends traffic to ${app}`, expected }
   const trafficProblems = servingBalancerReports.flatMap(({ balancerLabel, up, oldInUse, connections, hasOld }) => [
     ...(up < instances ? [`${balancerLabel} sends traffic to ${up} of ${app}`] : []),
     ...(oldInUse > 0 ? [`${balancerLabel} still sends traffic to ${oldInUse} of ${oldAppId}`] : []),
     ...(oldInUse === 0 && connections > 0 ? [`${balancerLabel} has ${connections} connections to ${oldAppId}`] : []),
     ...(oldAppId !== null && hasOld ? [`${balancerLabel} has connections from before its last change`] : []),
   ])
-  if (trafficProblems.length === 0) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: formatShortList(trafficProblems, '; '), wanted, ...atThisGate(trafficProblems) }
+  if (trafficProblems.length === 0) return { passed: true, observed: expected, expected }
+  return { passed: false, observed: formatShortList(trafficProblems, '; '), expected, ...atThisGate(trafficProblems) }
 }
 
 /**
@@ -93,8 +94,8 @@ const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tas
   servers.filter(haproxyServer => ports.some(taskPort => isHaproxyServerForTask(haproxyServer, host, taskPort)))
 
 export const operatorAgreesCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
-  well: false,
-  saw: `${instances} of ${of} instances run the new version, as ${canary}`,
-  wanted: 'your decision',
-  remedy: suggest`or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
+  passed: false,
+  observed: `${instances} of ${of} instances run the new version, as ${canary}`,
+  expected: 'your decision',
+  suggestion: suggest`or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
 })

@@ -63,7 +63,8 @@ async function readAppsFromFile({ file, sha256: plannedSha256 }: Extract<AppDefi
   if (hashDefinitionFile(decodedText) !== plannedSha256)
     throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
   const document = parseDefinitionFile(file, decodedText)
-  if ('says' in document) throw new OperationError(`${file} can't be used, line ${document.line}: ${document.says}`)
+  if ('message' in document)
+    throw new OperationError(`${file} can't be used, line ${document.line}: ${document.message}`)
   return parseAppsAndGroups(document.value, file).apps
 }
 

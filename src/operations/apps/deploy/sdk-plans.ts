@@ -22,8 +22,8 @@ export interface IncompletePlan {
   readonly name: 'deploy' | 'recovery'
   readonly hasErrors: boolean
   readonly completeSteps: number
-  readonly says: string
-  readonly remedy: Suggestion
+  readonly message: string
+  readonly suggestion: Suggestion
 }
 
 /** Asks the scheduler that this app runs. @throws OperationError if that can't be asked */
@@ -40,14 +40,14 @@ export async function fetchIncompletePlans(ctx: ClusterContext, appId: string): 
     const plan = parseJsonResponse(scheduler, path, { ...response, status }, servicePlanSchema)
     const obstacle = findObstacle(plan)
     if (!obstacle) continue
-    const remedy = suggest`see the plan:  ${buildStatusCommand(name)}`
+    const suggestion = suggest`see the plan:  ${buildStatusCommand(name)}`
     const completeSteps = plan.phases.flatMap(({ steps }) => steps).filter(step => step.status === 'COMPLETE').length
     incomplete.push({
       name,
       hasErrors: plan.errors.length > 0,
       completeSteps,
-      says: `the plan ${name} ${obstacle}`,
-      remedy,
+      message: `the plan ${name} ${obstacle}`,
+      suggestion,
     })
   }
   return incomplete
@@ -102,5 +102,5 @@ async function findScheduler(
 export async function addSdkPlanState(ctx: ClusterContext, appId: string, error: unknown): Promise<unknown> {
   if (!(error instanceof DeploymentStalledError)) return error
   const [plan] = await fetchIncompletePlans(ctx, appId).catch(() => [])
-  return plan ? new DeploymentStalledError(`${error.progressMessage}; ${plan.says}`, error.deployments) : error
+  return plan ? new DeploymentStalledError(`${error.progressMessage}; ${plan.message}`, error.deployments) : error
 }

@@ -59,7 +59,7 @@ export async function lintAppFiles(
     )
   const fileResults: Result[] = []
   for await (const lintFile of readLintSources(paths, await readLintExceptions(exceptionsPath))) {
-    if ('says' in lintFile) fileResults.push(reportUnparsableFile(lintFile))
+    if ('message' in lintFile) fileResults.push(reportUnparsableFile(lintFile))
     else if (isEmptyDefinitionFile(lintFile)) fileResults.push(reportEmptyFile(lintFile.file))
     else fileResults.push(lintDefinitions(fix ? await fixFile(lintFile) : lintFile, lintFile.exceptions, liveCluster))
   }
@@ -147,7 +147,7 @@ async function* readLintSources(
     const findFolderExceptions = createExceptionsLookup(fileOrFolderPath)
     for await (const definitionFile of iterateDefinitionFiles([fileOrFolderPath])) {
       const exceptions = mergeLintExceptions(baseExceptions, await findFolderExceptions(dirname(definitionFile.file)))
-      yield 'says' in definitionFile ? definitionFile : { ...definitionFile, exceptions }
+      yield 'message' in definitionFile ? definitionFile : { ...definitionFile, exceptions }
     }
   }
 }

@@ -43,7 +43,8 @@ export function parseLintExceptions(yamlText: string, path: string): LintExcepti
   const sizeProblem = findYamlTooLargeProblem(yamlText)
   if (sizeProblem !== undefined) throw refuse(1, sizeProblem)
   const document = parseYamlWithLocations(yamlText)
-  if ('problems' in document) throw refuse(document.problems[0]?.line ?? 1, document.problems[0]?.says ?? 'it is empty')
+  if ('problems' in document)
+    throw refuse(document.problems[0]?.line ?? 1, document.problems[0]?.message ?? 'it is empty')
   if (document.value === null) throw refuse(1, 'it is empty')
   const schemaResult = exceptionsSchema.safeParse(document.value)
   if (!schemaResult.success) {

@@ -50,11 +50,11 @@ const reportWholeFile = (
   workloads: 0,
 })
 
-export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): LintResult =>
+export const reportUnparsableFile = ({ file, line, message }: UnparsableFile): LintResult =>
   reportWholeFile(unparsableFileRule, {
     file,
     line,
-    message: `The file can't be read: ${says}.`,
+    message: `The file can't be read: ${message}.`,
     suggestion: 'correct it, then check again',
   })
 
@@ -72,7 +72,7 @@ function findNotStrictJson({ file, notStrictJson }: LintSource): readonly LintFi
   return reportWholeFile(notStrictJsonRule, {
     file,
     line: notStrictJson.line,
-    message: `The file has ${notStrictJson.says}, which JSON does not allow.`,
+    message: `The file has ${notStrictJson.message}, which JSON does not allow.`,
     suggestion: 'remove it, if other tools read this file',
   }).findings
 }

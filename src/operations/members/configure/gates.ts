@@ -6,7 +6,7 @@ import { fetchSettings, listForeignEdits } from './settings-on-disk.ts'
 export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
   const expectedPhrase = 'the values of the plan'
   const foreignEditTexts = listForeignEdits(await fetchSettings(ctx, node), changes)
-  if (foreignEditTexts.length === 0) return { well: true, saw: expectedPhrase, wanted: expectedPhrase }
+  if (foreignEditTexts.length === 0) return { passed: true, observed: expectedPhrase, expected: expectedPhrase }
   const suggestion = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
-  return { well: false, saw: foreignEditTexts.join(', '), wanted: expectedPhrase, remedy: suggestion }
+  return { passed: false, observed: foreignEditTexts.join(', '), expected: expectedPhrase, suggestion }
 }

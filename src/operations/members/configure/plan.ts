@@ -88,7 +88,7 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState)
   if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${runName} belongs to another ensemble.`)
   addChangingMembers(ctx, originalPlan)
   const startedConfigActions = listSteps(originalPlan).flatMap(({ id: stepId, action }) =>
-    action.do === 'configure-member' && steps.get(stepId)?.is !== 'not-started' ? action : [],
+    action.type === 'configure-member' && steps.get(stepId)?.is !== 'not-started' ? action : [],
   )
   const memberNames = listMasterNames(ctx)
   const reversalsPerMember = await Promise.all(

@@ -56,7 +56,7 @@ async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[])
 }
 
 export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }, ctx, signal) =>
-  membersServeCheck({ ask: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
+  membersServeCheck({ type: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
 
 /** Like `withMembers`, and as if each had this list. */
 function withList(ctx: ClusterContext, serverList: ServerList): ClusterContext {
@@ -73,20 +73,22 @@ export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check
     ...server,
     isObserver: server.isObserver && !ctx.changingMembers?.has(server.name),
   }))
-  return mastersCanLeadCheck({ ask: 'masters-can-lead' }, withList(ctx, checkedServers), signal)
+  return mastersCanLeadCheck({ type: 'masters-can-lead' }, withList(ctx, checkedServers), signal)
 }
 
 export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ nodes, lists: validLists }, ctx) => {
-  const wanted = validLists.map(describeServerRoles).join('; or ')
+  const expected = validLists.map(describeServerRoles).join('; or ')
   const problemsPerNode = await Promise.all(
     (await listNodesToCheck(ctx, nodes)).map(async node => {
       const { servers: onDisk } = await inspectMemberHost(ctx, node)
       return validLists.some(list => haveSameRoles(list, onDisk)) ? [] : `${node} has ${describeServerRoles(onDisk)}`
     }),
   )
-  const saw = problemsPerNode.flat().join('; ')
-  const remedy = 'stop what else writes that file, such as Puppet; then abandon this run, and repeat its command'
-  return saw === '' ? { well: true, saw: 'the lists of the plan', wanted } : { well: false, saw, wanted, remedy }
+  const observed = problemsPerNode.flat().join('; ')
+  const suggestion = 'stop what else writes that file, such as Puppet; then abandon this run, and repeat its command'
+  return observed === ''
+    ? { passed: true, observed: 'the lists of the plan', expected }
+    : { passed: false, observed, expected, suggestion }
 }
 
 interface ServerStates {
@@ -115,7 +117,7 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
   { node, nodes, lists: possibleLists, isOutageAccepted },
   ctx,
 ) => {
-  const wanted = 'all others in sync, and a quorum of them'
+  const expected = 'all others in sync, and a quorum of them'
   const reachedNodes = await listNodesToCheck(ctx, nodes)
   const [{ members: states, servingVoters, waitingNodes }, runningStepsVerdict] = await Promise.all([
     fetchServerStates(ctx, reachedNodes),
@@ -131,29 +133,30 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
   const membersDueToServe = states.filter(({ name }) => !waitingNodes.includes(name) && !(isNodeDown && name === node))
   // This also finds a leader that the plan takes for dead, since then none of these leads.
   const quorumProblem = membersDueToServe.length > 0 ? findQuorumProblem(membersDueToServe) : undefined
-  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, membersDueToServe)
-  if (isNodeDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expected, membersDueToServe)
+  if (isNodeDown) return { passed: true, observed: `${node} does not serve anyway`, expected }
   if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(possibleLists, servingVoters, node))
     return {
-      well: false,
-      saw: `${formatFullList(waitingNodes)} can't join, and without ${node} there is no quorum`,
-      wanted,
-      remedy: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
+      passed: false,
+      observed: `${formatFullList(waitingNodes)} can't join, and without ${node} there is no quorum`,
+      expected,
+      suggestion: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
     }
   const peerNames = listNames(membersDueToServe).filter(memberName => memberName !== node)
-  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { well: true, saw: wanted, wanted })
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { passed: true, observed: expected, expected })
 }
 
 export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {
-  const wanted = `${node} in sync`
+  const expected = `${node} in sync`
   const { members: memberStatuses, servingVoters, waitingNodes } = await fetchServerStates(ctx, nodes)
   const leaderStatus = memberStatuses.find(({ state }) => state === 'leads')
   // A server joins once a quorum of its own list follows a voter of that list.
   const canJoin = isQuorum(list, servingVoters) && isVoter(list, leaderStatus?.name ?? '')
-  if (waitingNodes.includes(node) && !canJoin) return { well: true, saw: `${node} waits for the others`, wanted }
+  if (waitingNodes.includes(node) && !canJoin)
+    return { passed: true, observed: `${node} waits for the others`, expected }
   const nodeAndLeaderStatuses = memberStatuses.filter(status => status.name === node || status === leaderStatus)
   const quorumProblem = findQuorumProblem(nodeAndLeaderStatuses)
   return quorumProblem === undefined
-    ? { well: true, saw: wanted, wanted }
-    : explainProblem(ctx, quorumProblem, wanted, nodeAndLeaderStatuses)
+    ? { passed: true, observed: expected, expected }
+    : explainProblem(ctx, quorumProblem, expected, nodeAndLeaderStatuses)
 }

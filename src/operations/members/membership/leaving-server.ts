@@ -39,7 +39,7 @@ export const buildIsDeadCheck = (
   { name, electionPort }: ListedServer,
   hosts: readonly string[],
 ): IsDeadCheck => ({
-  ask: 'server-is-dead',
+  type: 'server-is-dead',
   node: name,
   from,
   hosts: [...new Set(hosts)],

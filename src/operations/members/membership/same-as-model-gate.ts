@@ -47,14 +47,20 @@ async function describeOlderRelease(
 }
 
 export const sameAsModelCheck: GateCheck<'same-as-model'> = async ({ node, model, serves, acceptedRelease }, ctx) => {
-  const wanted = `the options, ports and logins of ${model}`
+  const expected = `the options, ports and logins of ${model}`
   const [own, models] = await Promise.all([describeServer(ctx, node, serves), describeServer(ctx, model, serves)])
   const differences = [
     ...(serves ? await describeOlderRelease(ctx, node, model, acceptedRelease) : []),
     ...[...models].flatMap(([key, text]) => (own.has(key) ? [] : `it lacks ${text}`)),
     ...[...own].flatMap(([key, text]) => (models.has(key) ? [] : `only it has ${text}`)),
   ]
-  if (differences.length === 0) return { well: true, saw: wanted, wanted }
-  const remedy = suggest`give ${node} what the start of ${model} reads, and restart its server by hand; or accept that:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `beside ${model}, ${differences.join('; ')}`, wanted, remedy, ...atThisGate(differences) }
+  if (differences.length === 0) return { passed: true, observed: expected, expected }
+  const suggestion = suggest`give ${node} what the start of ${model} reads, and restart its server by hand; or accept that:  ${gateOverrideCommandTemplate}`
+  return {
+    passed: false,
+    observed: `beside ${model}, ${differences.join('; ')}`,
+    expected,
+    suggestion,
+    ...atThisGate(differences),
+  }
 }

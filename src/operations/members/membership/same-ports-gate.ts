@@ -20,10 +20,10 @@ async function listLostPorts(ctx: ClusterContext, { node, ports }: MemberPorts[n
 }
 
 export const samePortsCheck: GateCheck<'same-ports'> = async ({ members }, ctx) => {
-  const wanted = 'the ports that each had before'
+  const expected = 'the ports that each had before'
   const lostPorts = (await Promise.all(members.map(member => listLostPorts(ctx, member)))).flat()
-  if (lostPorts.length === 0) return { well: true, saw: wanted, wanted }
+  if (lostPorts.length === 0) return { passed: true, observed: expected, expected }
 
-  const remedy = suggest`put the port back into its settings, and restart that server by hand; or accept that:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: lostPorts.join('; '), wanted, remedy, ...atThisGate(lostPorts) }
+  const suggestion = suggest`put the port back into its settings, and restart that server by hand; or accept that:  ${gateOverrideCommandTemplate}`
+  return { passed: false, observed: lostPorts.join('; '), expected, suggestion, ...atThisGate(lostPorts) }
 }

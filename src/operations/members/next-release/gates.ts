@@ -15,21 +15,21 @@ import {
   type ReleaseChange,
 } from './release-change.ts'
 
-function failFor(changes: readonly ReleaseChange[], wanted: string): CheckVerdict {
+function failFor(changes: readonly ReleaseChange[], expected: string): CheckVerdict {
   const differences = changes.map(formatReleaseChange)
-  const remedy = suggest`${putReleaseBackAdvice}; or go on as it is:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: differences.join('; '), wanted, remedy, differences, isFinal: true }
+  const suggestion = suggest`${putReleaseBackAdvice}; or go on as it is:  ${gateOverrideCommandTemplate}`
+  return { passed: false, observed: differences.join('; '), expected, suggestion, differences, isFinal: true }
 }
 
 export const keepsReleaseCheck: GateCheck<'keeps-release'> = async ({ node, accepted }, ctx) => {
-  const wanted = 'the release that runs, or a newer patch release'
+  const expected = 'the release that runs, or a newer patch release'
   const change = await findReleaseChange(ctx, node)
-  if (!change) return { well: true, saw: 'nothing has changed', wanted }
+  if (!change) return { passed: true, observed: 'nothing has changed', expected }
 
   const isAccepted = accepted !== undefined && change.nextRelease === accepted
-  if (isAccepted || change.kind === 'patch') return { well: true, saw: change.text, wanted }
-  if (needsAcceptance(change)) return failFor([change], wanted)
-  return { well: true, saw: change.text, wanted, warning: change.text }
+  if (isAccepted || change.kind === 'patch') return { passed: true, observed: change.text, expected }
+  if (needsAcceptance(change)) return failFor([change], expected)
+  return { passed: true, observed: change.text, expected, warning: change.text }
 }
 
 export const upgradeLastsCheck: GateCheck<'upgrade-lasts'> = async ({ members, version, onlyReports }, ctx) => {
@@ -39,25 +39,26 @@ export const upgradeLastsCheck: GateCheck<'upgrade-lasts'> = async ({ members, v
   const changes = await Promise.all(upgraded.map(({ node }) => findReleaseChange(ctx, node)))
   const undoing = changes.filter(change => change !== undefined).filter(({ nextRelease }) => nextRelease !== version)
 
-  const wanted = `${version} at the next start too`
+  const expected = `${version} at the next start too`
   const failures = undoing.filter(needsAcceptance)
-  if (failures.length > 0 && !onlyReports) return failFor(failures, wanted)
-  if (undoing.length === 0) return { well: true, saw: 'nothing has changed', wanted }
+  if (failures.length > 0 && !onlyReports) return failFor(failures, expected)
+  if (undoing.length === 0) return { passed: true, observed: 'nothing has changed', expected }
   // The screen puts the member whose turn it is before a warning.
   const warning = undoing.map(({ node, text }) => `on ${node}, ${text}`).join('; ')
-  return { well: true, saw: warning, wanted, warning }
+  return { passed: true, observed: warning, expected, warning }
 }
 
 export const notDowngradedCheck: GateCheck<'not-downgraded'> = async ({ node, version }, ctx) => {
-  const wanted = `${version} or newer`
+  const expected = `${version} or newer`
   const { version: runningVersion } = await fetchZookeeperState(ctx, node)
-  if (runningVersion === undefined) return { well: true, saw: `${node} leads, and does not tell its release`, wanted }
-  if (!isOlder(runningVersion, version)) return { well: true, saw: runningVersion, wanted }
+  if (runningVersion === undefined)
+    return { passed: true, observed: `${node} leads, and does not tell its release`, expected }
+  if (!isOlder(runningVersion, version)) return { passed: true, observed: runningVersion, expected }
   return {
-    well: false,
-    saw: `${node} ran ${version}, and runs ${runningVersion} now`,
-    wanted,
-    remedy: suggest`${putReleaseBackAdvice}, and restart ${node} by hand; or accept it for all members:  ${gateOverrideCommandTemplate}`,
+    passed: false,
+    observed: `${node} ran ${version}, and runs ${runningVersion} now`,
+    expected,
+    suggestion: suggest`${putReleaseBackAdvice}, and restart ${node} by hand; or accept it for all members:  ${gateOverrideCommandTemplate}`,
     differences: [`a member goes back to ${runningVersion}`],
     isFinal: true,
   }

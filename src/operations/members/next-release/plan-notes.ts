@@ -72,7 +72,7 @@ export async function assessNextReleases(
  * It has asked `members-ready` of each member that it stops.
  */
 export async function addNextReleaseWarnings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
-  const stoppedNodes = listChecks(plan).flatMap(check => (check.ask === 'members-ready' ? check.members : []))
+  const stoppedNodes = listChecks(plan).flatMap(check => (check.type === 'members-ready' ? check.members : []))
   const changes = await listReleaseChanges(ctx, [...new Set(stoppedNodes)])
   return addNotes(plan, changes.map(toNote).map(alsoInReport))
 }

@@ -62,11 +62,11 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async (
   )
   if (incomplete.length > 0) {
     const { leader } = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
-    return { ...overallVerdict, remedy: afterAbandoningRun(suggestRewritingFiles(incomplete, leader)) }
+    return { ...overallVerdict, suggestion: afterAbandoningRun(suggestRewritingFiles(incomplete, leader)) }
   }
   const hasFailure = trialResults.some(({ kind }) => kind === 'failed')
   if (!hasFailure || !memberTrials.some(({ changes }) => changes)) return overallVerdict
-  return { ...overallVerdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
+  return { ...overallVerdict, suggestion: suggestAbandoningRun('to try other values, end this run:') }
 }
 
 async function tryMember(
@@ -161,7 +161,7 @@ export function judgeTrials(
   trialResults: readonly (TrialResult & { readonly node: NodeName })[],
   mustRun: boolean,
 ): CheckVerdict {
-  const wanted = 'servers that come back'
+  const expected = 'servers that come back'
   const failures = trialResults.flatMap(result =>
     result.kind === 'failed' ? [[result.node, result.reason] as const] : [],
   )
@@ -174,13 +174,13 @@ export function judgeTrials(
     )
   if (failures.length > 0 || missing.length > 0)
     return {
-      well: false,
-      saw: [
+      passed: false,
+      observed: [
         ...mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`),
         ...describeUntried(missing),
       ].join('; '),
-      wanted,
-      remedy:
+      expected,
+      suggestion:
         failures.length > 0
           ? 'the live servers still run; fix what the trial names, in their Java, programs, settings or data'
           : suggest`the live servers still run, and a resume tries again. If trials can never run here, set \`upgrade.trialStart: if-possible\` in the cluster file. To go on without this one:  ${gateOverrideCommandTemplate}`,
@@ -197,9 +197,9 @@ export function judgeTrials(
     ...withoutResult,
   ])
   return {
-    well: true,
-    saw: [...triedNotes, ...untriedNotes].join('; '),
-    wanted,
+    passed: true,
+    observed: [...triedNotes, ...untriedNotes].join('; '),
+    expected,
     ...(untriedNotes.length > 0 && { warning: untriedNotes.join('; ') }),
   }
 }

@@ -82,7 +82,7 @@ export async function planNodeReinstall(
     ...(await discoverRolloutSettings(ctx, [])),
     cluster: ctx.file.cluster,
     masters: masterNames,
-    installAction: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
+    installAction: { type: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
     packages: packagesDigest,
     lossLines: omitFalse(
       inventory.hasPrograms && `What you changed in ${dcosInstallDir}. It is kept in ${oldInstallDir}.`,
@@ -114,7 +114,7 @@ export async function planNodeReinstall(
     { ...reinstallOptions, lossLines: masterLossLines },
     {
       tls: needsTlsFiles ? await findExhibitorTlsFilesInBackup(ctx, node, ageIdentityFile) : undefined,
-      workingAgents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
+      workingAgents: (await discoverAgents(ctx)).filter(({ state }) => state === 'active'),
       marathon: await discoverMarathon(ctx),
       hasCockroach: peerFacts.some(({ iamRanges }) => iamRanges !== undefined),
       isEmpty: inventory.roles.length === 0,
@@ -126,10 +126,10 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
   if (others.length === 0)
     throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverSuggestion)
   const { signal } = new AbortController()
-  const { well, saw } = await othersAreWellCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
-  if (well) return
+  const { passed, observed } = await othersAreWellCheck({ type: 'others-are-well', node, others }, ctx, signal, true)
+  if (passed) return
   throw refusedError(
-    `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,
+    `${node} can be reinstalled only while all other masters are healthy: ${observed}.`,
     suggest`fix them first:  dcosctl status`,
     recoverSuggestion,
   )
@@ -213,12 +213,12 @@ async function planAgentReinstall(
     .map(({ id }) => id)
     .filter(agentId => agentId !== inventory.agentId)
   const liveAgent = agentsAtAddress.find(({ id }) => id === inventory.agentId)
-  const isRunning = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
+  const isRunning = liveAgent !== undefined && liveAgent.state !== 'not active' && inventory.activeUnits.length > 0
   const canDrain =
     isRunning && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
   const drainOptions = canDrain ? await discoverDrainOptions(ctx, { names: [node], accept }) : undefined
   const undrained = isRunning && !canDrain ? await planUndrainedOutages(ctx, node, accept) : undefined
-  const activeId = isRunning && liveAgent.standing === 'active' ? liveAgent.id : undefined
+  const activeId = isRunning && liveAgent.state === 'active' ? liveAgent.id : undefined
   const lacksId = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
   const hostlessAgentCount = lostAgents.filter(({ host }) => 'unknown' in host).length

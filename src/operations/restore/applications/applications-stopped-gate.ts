@@ -22,23 +22,23 @@ const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason 
 
 export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
   const appNames = formatFullList(applications.map(({ name }) => name))
-  const wanted = `${appNames} stopped`
+  const expected = `${appNames} stopped`
   try {
     const trees = await readLiveTrees(ctx, applications, signal)
     const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
     return problem
-      ? { well: false, wanted, saw: problem.message, remedy: problem.suggestion ?? planAgain }
-      : { well: true, wanted, saw: `no server of ${appNames} runs` }
+      ? { passed: false, expected, observed: problem.message, suggestion: problem.suggestion ?? planAgain }
+      : { passed: true, expected, observed: `no server of ${appNames} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
       const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${appNames}, then ZooKeeper, and `, planAgain)
-      return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy: suggestion }
+      return { passed: false, unknown: true, expected, observed: errorMessage(error), suggestion }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
     if (applications.every(({ mayBeUnreadable }) => mayBeUnreadable))
-      return { well: true, wanted, saw: 'ZooKeeper still does not answer; the plan has your word' }
+      return { passed: true, expected, observed: 'ZooKeeper still does not answer; the plan has your word' }
     const remedy = prefixSuggestion('start ZooKeeper, or ', planAgain)
-    return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
+    return { passed: false, unknown: true, expected, observed: errorMessage(error), suggestion: remedy }
   }
 }
 

@@ -8,13 +8,17 @@ export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, 
   const wantedText = "Docker's network calico in etcd"
   const networkStatus = await findDockerNetwork(ctx, node)
   if (networkStatus !== 'missing')
-    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted: wantedText }
+    return {
+      passed: true,
+      observed: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off',
+      expected: wantedText,
+    }
   const wasNetworkCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
-  if (!wasNetworkCreated) return { well: true, saw: 'it never had one', wanted: wantedText }
+  if (!wasNetworkCreated) return { passed: true, observed: 'it never had one', expected: wantedText }
   return {
-    well: false,
-    saw: 'no agent has created it yet',
-    wanted: wantedText,
-    remedy: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
+    passed: false,
+    observed: 'no agent has created it yet',
+    expected: wantedText,
+    suggestion: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
   }
 }

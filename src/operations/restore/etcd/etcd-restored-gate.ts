@@ -16,8 +16,8 @@ export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, 
   if (runId === undefined) throw new Error('etcd-restored can only be asked in a run')
   const verdictWording = {
     passText: `on ${formatNOfNNodes(masters, 'master')}`,
-    wanted: 'one healthy etcd cluster with the restored keys',
-    remedy: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
+    expected: 'one healthy etcd cluster with the restored keys',
+    suggestion: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
   }
   return checkEveryNode(masters, verdictWording, node => findProblem(ctx, node, runId))
 }

@@ -33,7 +33,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, manifest, restoreOpti
     minKib: requiredKib,
     accepted: restoreOptions.accepted,
     timeouts: gateTimeouts,
-    stageAction: { do: 'lay-etcd-image', masters: masterNames, source, room: requiredKib },
+    stageAction: { type: 'lay-etcd-image', masters: masterNames, source, room: requiredKib },
     notes: [
       ...previewEtcdRestore(manifest.started, summarizeEtcdSnapshot(snapshot), liveEtcd),
       formatRestoreVersionNote(dcosVersions),

@@ -12,8 +12,8 @@ import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from '
 export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
   const verdictWording = {
     passText: `on ${node}`,
-    wanted: 'a dump of the IAM database',
-    remedy: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
+    expected: 'a dump of the IAM database',
+    suggestion: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
   }
   return checkEveryNode([node], verdictWording, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
 }
@@ -23,18 +23,19 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),
   ])
-  const wanted = `the ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')} and all other rows of the backup`
+  const expected = `the ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')} and all other rows of the backup`
   const changedTables = listDifferentTables(backupDumpSummary, liveDumpSummary)
   const usersText = formatCount(liveDumpSummary.rowHashByUid.size, 'user')
-  if (changedTables.length === 0) return { well: true, saw: `${usersText}; every table is as in the backup`, wanted }
+  if (changedTables.length === 0)
+    return { passed: true, observed: `${usersText}; every table is as in the backup`, expected }
   if (liveDumpSummary.rowHashByUid.size === 0 && backupDumpSummary.rowHashByUid.size > 0) {
-    const remedy = suggest`to go on without users, so that the first to log in becomes administrator:  ${gateOverrideCommandTemplate}`
-    return { well: false, isFinal: true, saw: 'no users', wanted, remedy }
+    const suggestion = suggest`to go on without users, so that the first to log in becomes administrator:  ${gateOverrideCommandTemplate}`
+    return { passed: false, isFinal: true, observed: 'no users', expected, suggestion }
   }
   return {
-    well: false,
-    saw: `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,
-    wanted,
-    remedy: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
+    passed: false,
+    observed: `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,
+    expected,
+    suggestion: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
   }
 }

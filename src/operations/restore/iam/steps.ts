@@ -44,8 +44,8 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const nodeScript = { node, script: restoreScript, label: 'restore of the IAM database' }
     await runNodeScriptOrThrow(ctx, nodeScript, stepContext).catch((error: unknown) => {
       const logPath = getIamLogPath(stepContext.run)
-      const remedy = suggest`see why:  ${buildSudoExecCommand([node], shell`tail ${logPath}`)}`
-      throw error instanceof OperationError ? Object.assign(error, { remedy }) : error
+      const suggestion = suggest`see why:  ${buildSudoExecCommand([node], shell`tail ${logPath}`)}`
+      throw error instanceof OperationError ? Object.assign(error, { suggestion }) : error
     })
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`

@@ -12,7 +12,7 @@ import { findTouchedSchedulers } from './find-schedulers.ts'
 
 /** It compares again, since a scheduler may have started or written since the plan was made. */
 export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (check, ctx, signal) => {
-  const wanted = 'no running scheduler whose znodes change'
+  const expected = 'no running scheduler whose znodes change'
   const { wanted: subtree, login } = await readBackedUpSubtree(ctx, check)
   const schedulers = await withBatchClient(
     ctx,
@@ -23,17 +23,17 @@ export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (ch
     { signal, ...login },
   )
   const running = schedulers.filter(({ isChanged, servers }) => isChanged && servers.length > 0)
-  if (running.length === 0) return { well: true, saw: wanted, wanted }
+  if (running.length === 0) return { passed: true, observed: expected, expected }
   return {
-    well: false,
-    saw: running.map(({ name, servers }) => `${name} runs on ${formatShortList(servers)}`).join('; '),
-    wanted,
-    remedy: suggest`make a new plan, after:  dcosctl run abandon --reason '…'`,
+    passed: false,
+    observed: running.map(({ name, servers }) => `${name} runs on ${formatShortList(servers)}`).join('; '),
+    expected,
+    suggestion: suggest`make a new plan, after:  dcosctl run abandon --reason '…'`,
   }
 }
 
 export const metronomeAnswersCheck: GateCheck<'metronome-answers'> = async (_, ctx) => ({
-  well: true,
-  saw: `${(await findMetronomeLeader(ctx)).node} leads`,
-  wanted: 'a leader',
+  passed: true,
+  observed: `${(await findMetronomeLeader(ctx)).node} leads`,
+  expected: 'a leader',
 })

@@ -208,7 +208,9 @@ async function visitExactTree(
 ): Promise<string> {
   if (tree.claim === 'none') {
     const [note] = tree.notes
-    const failureText = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
+    const failureText = note
+      ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.observed})`
+      : tree.reason
     throw new StateNotInBackupError(
       upTo === undefined ? failureText : `there is no state at ${formatHex(upTo)} in it: ${failureText}`,
     )

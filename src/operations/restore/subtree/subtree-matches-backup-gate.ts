@@ -23,7 +23,7 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   const { afterStop } = check
   // A pause has started the schedulers, and they have written since.
   if (afterStop !== undefined && (run?.steps?.get(afterStop)?.attempt ?? 1) > 1)
-    return { well: true, saw: 'not compared, since the schedulers have run in between', wanted: expectedText }
+    return { passed: true, observed: 'not compared, since the schedulers have run in between', expected: expectedText }
   // What they have created between the plan and their stop stays, as the plan says.
   const later = afterStop === undefined ? difference.kept.later : []
   const remainingDiffText = describeRemainingDiff({ ...difference, kept: { ...difference.kept, later } })
@@ -36,11 +36,11 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
     ]
       .flat()
       .join('; ')
-    const saw = warning ? 'no difference in the other znodes' : `${wanted.znodes.size} znodes compared`
-    return { well: true, saw, wanted: expectedText, ...(warning && { warning }) }
+    const observed = warning ? 'no difference in the other znodes' : `${wanted.znodes.size} znodes compared`
+    return { passed: true, observed, expected: expectedText, ...(warning && { warning }) }
   }
   const suggestion = suggest`if a service writes there, stop it, then:  dcosctl run resume`
-  return { well: false, saw: remainingDiffText, wanted: expectedText, remedy: suggestion }
+  return { passed: false, observed: remainingDiffText, expected: expectedText, suggestion }
 }
 
 /** Returns undefined if nothing differs that a restore is to blame for. */

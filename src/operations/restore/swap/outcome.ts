@@ -67,7 +67,7 @@ export function describeSwapOutcome(runState: RunState): readonly Suggestion[] {
  */
 export function isRestored(
   { steps }: RunState,
-  { close }: DuringBlock<{ do: string }, { ask: string }>,
+  { close }: DuringBlock<{ type: string }, { type: string }>,
   swapStepId: string,
 ): boolean {
   const started = steps.get(close.id)?.outcome

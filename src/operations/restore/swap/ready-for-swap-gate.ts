@@ -35,15 +35,20 @@ export function judgeReadiness(
   nodes: readonly string[],
   problemPerNode: readonly (NamedProblem | string | undefined)[],
   noun: string,
-  wanted: string,
+  expected: string,
 ): CheckVerdict {
   const problems = nodes.flatMap((node, index) => {
     const found = problemPerNode[index]
     const { name, message } = typeof found === 'object' ? found : { name: found, message: found }
     return found ? { node, name: `${node}: ${name}`, message: `${node}: ${message}` } : []
   })
-  if (problems.length === 0) return { well: true, saw: `${nodes.length} of ${nodes.length} ${noun}`, wanted }
-  return { well: false, saw: formatNodeProblems(problems), wanted, ...atThisGate(problems.map(({ name }) => name)) }
+  if (problems.length === 0) return { passed: true, observed: `${nodes.length} of ${nodes.length} ${noun}`, expected }
+  return {
+    passed: false,
+    observed: formatNodeProblems(problems),
+    expected,
+    ...atThisGate(problems.map(({ name }) => name)),
+  }
 }
 
 async function findProblem(

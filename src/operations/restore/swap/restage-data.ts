@@ -16,15 +16,15 @@ type StageAction = ActionOf<(typeof stageActionKinds)[number]>
  * the data.
  */
 export async function restageIncompleteData(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
-  const ensureStaged = async <D extends StageAction['do']>(action: ActionOf<D>, handler: ActionHandler<D>) => {
+  const ensureStaged = async <D extends StageAction['type']>(action: ActionOf<D>, handler: ActionHandler<D>) => {
     if ((await handler.probe(action, ctx, stepContext)) === 'in-place') return
     stepContext.log('the image is no longer complete on every master: copying it again')
     await handler.perform(action, ctx, stepContext)
   }
   for (const stageAction of (stepContext.finished?.() ?? []).filter(isStageAction)) {
     if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, layZookeeperImageHandler)
-    else if (stageAction.do === 'lay-log-image') await ensureStaged(stageAction, layLogImageHandler)
-    else if (stageAction.do === 'lay-etcd-image') await ensureStaged(stageAction, layEtcdImageHandler)
+    else if (stageAction.type === 'lay-log-image') await ensureStaged(stageAction, layLogImageHandler)
+    else if (stageAction.type === 'lay-etcd-image') await ensureStaged(stageAction, layEtcdImageHandler)
     else await ensureStaged(stageAction, layEmptyZookeeperHandler)
   }
 }
@@ -36,4 +36,4 @@ const stageActionKinds = [
   'lay-log-image',
   'lay-etcd-image',
 ] as const
-const isStageAction = (action: ActionData): action is StageAction => stageActionKinds.some(kind => kind === action.do)
+const isStageAction = (action: ActionData): action is StageAction => stageActionKinds.some(kind => kind === action.type)

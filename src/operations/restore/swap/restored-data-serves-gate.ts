@@ -13,7 +13,7 @@ import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import type { Check } from '../../../plan/checks.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
 
-type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
+type RestoredDataServes = Extract<Check, { type: 'restored-data-serves' }>
 
 const restoredEpochScript = readScript(import.meta, 'scripts/restored-epoch.sh')
 
@@ -21,17 +21,26 @@ export const restoredDataServesCheck: GateCheck<'restored-data-serves'> = async 
   const { what: dataKind, masters, image: imageId } = check
   const epochTexts = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, dataKind, imageId)))
   const lacking = masters.filter((_, masterIndex) => epochTexts[masterIndex] === undefined)
-  const wanted = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-  if (lacking.length > 0) return { well: false, saw: `the restored data is missing on ${lacking.join(', ')}`, wanted }
+  const expected = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
+  if (lacking.length > 0)
+    return { passed: false, observed: `the restored data is missing on ${lacking.join(', ')}`, expected }
   if (dataKind !== 'zookeeper')
-    return { well: true, saw: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, wanted }
+    return { passed: true, observed: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, expected }
   const serverStates = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
   const stale = masters.filter((_, index) => (serverStates[index]?.zxid ?? 0n) >> 32n < BigInt(epochTexts[index] ?? 0))
   if (stale.length > 0)
-    return { well: false, saw: `${stale.join(', ')} ${stale.length === 1 ? 'serves' : 'serve'} older data`, wanted }
+    return {
+      passed: false,
+      observed: `${stale.join(', ')} ${stale.length === 1 ? 'serves' : 'serve'} older data`,
+      expected,
+    }
   return compareSample(check, ctx).catch((error: unknown) => {
     if (!(error instanceof ZookeeperRefusedError)) throw error
-    return { well: true, saw: `all serve the restored epoch; no znode was compared (${error.message})`, wanted }
+    return {
+      passed: true,
+      observed: `all serve the restored epoch; no znode was compared (${error.message})`,
+      expected,
+    }
   })
 }
 
@@ -73,8 +82,12 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
     const countVerdicts = (wantedVerdict: string) => sampleVerdicts.filter(verdict => verdict === wantedVerdict).length
     const isSampleOk = countVerdicts('another') === 0 && countVerdicts('gone') * 2 <= sample.length
     const tally = `${countVerdicts('same')} of ${sample.length} sampled znodes match the backup, ${countVerdicts('gone')} deleted since`
-    const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-    return { well: isSampleOk, saw: isSampleOk ? tally : `${tally}, ${countVerdicts('another')} different`, wanted }
+    const expected = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
+    return {
+      passed: isSampleOk,
+      observed: isSampleOk ? tally : `${tally}, ${countVerdicts('another')} different`,
+      expected,
+    }
   } finally {
     await session.close()
   }

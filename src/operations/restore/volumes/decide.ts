@@ -127,7 +127,7 @@ export function decideVolumes(atRisk: AssessedVolumes, keepVolumes = false): Vol
     deactivate: [...toDeactivate(keptOn).values()],
     keptOn: keptOn.map(({ agentId }) => agentId),
     // A loss of unknown size covers any.
-    check: unasked.length > 0 ? undefined : { ask: 'volumes-kept', restored: { ...restored, znodes }, accepted },
+    check: unasked.length > 0 ? undefined : { type: 'volumes-kept', restored: { ...restored, znodes }, accepted },
     // A recovery does not read the present znodes.
     keptVolumes: (atRisk.before.length === 0 ? kept : [...kept, ...orphaned]).flatMap(({ id, key, service }) => {
       const owner = atRisk.boundNow.find(({ volumes }) => volumes.includes(key))

@@ -7,23 +7,23 @@ import { atThisGate } from '../../../plan/override.ts'
 import { assessVolumes } from './survey.ts'
 
 export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, accepted }, ctx) => {
-  const wanted = 'no volume that the restored data does not know, except on deactivated agents'
+  const expected = 'no volume that the restored data does not know, except on deactivated agents'
   const { destroyed, unasked } = await assessVolumes(ctx, restored, replacesAll(restored) ? [] : undefined)
   const lost = destroyed.filter(({ id, isDeactivated }) => !isDeactivated && !accepted.includes(id))
-  const remedy = 'bring the cluster back to what the plan has seen, or give up this run and make a new plan'
+  const suggestion = 'bring the cluster back to what the plan has seen, or give up this run and make a new plan'
   if (lost.length > 0) {
-    const saw = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
+    const observed = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
     const names = lost.map(({ id, node }) => `the loss of volume ${id} on ${node}`)
-    return { well: false, isFinal: true, saw, wanted, remedy, ...atThisGate(names) }
+    return { passed: false, isFinal: true, observed, expected, suggestion, ...atThisGate(names) }
   }
   const silentNodes = unasked.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node))
-  if (silentNodes.length === 0) return { well: true, saw: 'none but those of the plan', wanted }
+  if (silentNodes.length === 0) return { passed: true, observed: 'none but those of the plan', expected }
   return {
-    well: false,
+    passed: false,
     unknown: true,
-    saw: `can't tell: no answer from ${formatShortList(silentNodes)}`,
-    wanted,
-    remedy,
+    observed: `can't tell: no answer from ${formatShortList(silentNodes)}`,
+    expected,
+    suggestion,
     ...atThisGate(silentNodes.map(node => `no answer from ${node}`)),
   }
 }

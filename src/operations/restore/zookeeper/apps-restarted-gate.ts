@@ -37,8 +37,8 @@ export async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySe
 }
 
 export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, served = [] }, ctx) => {
-  const wanted = 'the tasks that the restored data wants, and no others'
-  const remedy = suggest`see:  dcosctl status`
+  const expected = 'the tasks that the restored data wants, and no others'
+  const suggestion = suggest`see:  dcosctl status`
   try {
     const [{ info }, services, tasks] = await Promise.all([
       findMarathonLeader(ctx),
@@ -47,7 +47,7 @@ export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, se
     ])
     // A whole restore needs no login to ZooKeeper. Only a service that has served is worth reading its files.
     const znodes = await (served.length > 0 ? readLiveSchedulerZnodes : walkSchedulerZnodes)(ctx)
-    if (!znodes) return { well: true, saw: noLogin, wanted, warning: noLogin }
+    if (!znodes) return { passed: true, observed: noLogin, expected, warning: noLogin }
     const knownIds = new Set(znodes.flatMap(({ taskIds = [] }) => taskIds))
     const byName = new Map(services.map(service => [`${service.kind === 'framework'} ${service.name}`, service]))
     /** Says what a service lacks of these instances. An app that somebody has scaled down or deleted needs fewer. */
@@ -72,12 +72,12 @@ export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, se
       ...(unknownCount > 0 ? [`Marathon has yet to end ${formatCount(unknownCount, 'newer task')}`] : []),
     ]
     return problems.length === 0
-      ? { well: true, saw: `${formatCount(running.length, 'task')} in Mesos`, wanted, ...down }
-      : { well: false, onlyWarns: true, saw: problems.join('. '), wanted, remedy, ...down }
+      ? { passed: true, observed: `${formatCount(running.length, 'task')} in Mesos`, expected, ...down }
+      : { passed: false, onlyWarns: true, observed: problems.join('. '), expected, suggestion, ...down }
   } catch (error) {
-    const saw = `Can't tell whether the services run again: ${errorMessage(error)}`
+    const observed = `Can't tell whether the services run again: ${errorMessage(error)}`
     const down = served.length > 0 && { down: served.map(({ name }) => `${name} (unknown)`) }
-    return { well: false, unknown: true, onlyWarns: true, saw, wanted, ...down }
+    return { passed: false, unknown: true, onlyWarns: true, observed, expected, ...down }
   }
 }
 

@@ -74,12 +74,12 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requ
       `${node} runs no version of DC/OS: an upgrade was cut off there.`,
       suggest`see:  dcosctl check one-version`,
     )
-  const spaceQuery = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
-  const { well: isReady, saw } = await readyForSwapCheck(spaceQuery, ctx, AbortSignal.timeout(60_000))
+  const spaceQuery = { type: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
+  const { passed: isReady, observed } = await readyForSwapCheck(spaceQuery, ctx, AbortSignal.timeout(60_000))
   if (isReady) return version
   const { root } = zookeeperDataLocation
   throw refusedError(
-    `ZooKeeper on ${node} can't be rebuilt: ${saw} (${requiredKib} KiB are needed).`,
+    `ZooKeeper on ${node} can't be rebuilt: ${observed} (${requiredKib} KiB are needed).`,
     `if its disk is full, delete the old files in ${root}/transactions/version-2 on ${node}: the other masters have this data`,
   )
 }

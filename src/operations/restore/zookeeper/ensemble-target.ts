@@ -41,12 +41,15 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
     assertSudoIsOn(ctx, 'A rebuild')
     const { node, minKib } = rebuildOptions
     const readiness = await membersReadyCheck(
-      { ask: 'members-ready', members: [node], room: minKib },
+      { type: 'members-ready', members: [node], room: minKib },
       ctx,
       AbortSignal.timeout(60_000),
     )
-    if (readiness.well) return buildEnsembleMemberRebuildPlan({ ...rebuildOptions, hasNoUnit: hasNoUnit(ctx, node) })
-    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${readiness.saw}.`, suggest`see more:  dcosctl check`)
+    if (readiness.passed) return buildEnsembleMemberRebuildPlan({ ...rebuildOptions, hasNoUnit: hasNoUnit(ctx, node) })
+    throw refusedError(
+      `ZooKeeper on ${node} can't be rebuilt: ${readiness.observed}.`,
+      suggest`see more:  dcosctl check`,
+    )
   },
   // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
   // `mntr`.

@@ -18,15 +18,19 @@ export const memberIsFilledCheck: GateCheck<'member-is-filled'> = async ({ node,
     findQuorumProblem(memberStatuses) ??
     (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader))
   const rejoinProblem = joinProblem ?? (await findDataMismatch(ctx, node, others))
-  const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
+  const expected = `${node} in the quorum, with the data of ${others.join(' and ')}`
   if (rejoinProblem === undefined) {
-    return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
+    return {
+      passed: true,
+      observed: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`,
+      expected,
+    }
   }
   return {
-    well: false,
-    saw: rejoinProblem,
-    wanted,
-    remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}`,
+    passed: false,
+    observed: rejoinProblem,
+    expected,
+    suggestion: suggest`see why:  ${buildZookeeperLogsCommand(ctx, node)}`,
     ...atThisGate([joinProblem ?? `${node} has other data than the majority`]),
   }
 }

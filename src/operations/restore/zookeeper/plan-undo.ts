@@ -51,7 +51,7 @@ export async function planUndoOfRestore(
       hadContainers: image.marks !== 'none',
     })
     const source = {
-      action: { do: 'lay-kept-zookeeper', source: { run, node, sha256 } } as const,
+      action: { type: 'lay-kept-zookeeper', source: { run, node, sha256 } } as const,
       point: { zxid, time: undefined },
       takenAt: startedAt,
       deactivated: await findStillDeactivated(ctx, runState),
@@ -79,7 +79,7 @@ async function findStillDeactivated(ctx: ClusterContext, runState: RunState): Pr
   return deactivated.filter(
     ({ id }) =>
       listed?.agents.some(
-        agent => agent.id === id && agent.standing === 'deactivated' && !isAwaitingReregistration(agent),
+        agent => agent.id === id && agent.state === 'deactivated' && !isAwaitingReregistration(agent),
       ) ?? true,
   )
 }
@@ -96,7 +96,7 @@ async function refuseChangedCluster(
       `The ${getMasterOrMemberNoun(ctx)}s have changed since run ${run}: they were ${then}, and are ${now}.`,
       restoreFromBackup,
     )
-  const oldVersion = listChecks(plan).find(check => check.ask === 'ready-for-swap')?.version
+  const oldVersion = listChecks(plan).find(check => check.type === 'ready-for-swap')?.version
   const version = oldVersion && (await getMastersDcosVersion(ctx))
   if (version !== oldVersion)
     throw refusedError(

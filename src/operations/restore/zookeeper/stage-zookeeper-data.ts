@@ -55,16 +55,16 @@ export function keepTreeForStaging(
 }
 
 export const isZookeeperImageAction = (action: Action): action is ZookeeperImageAction =>
-  action.do === 'lay-zookeeper-image' || action.do === 'lay-kept-zookeeper'
+  action.type === 'lay-zookeeper-image' || action.type === 'lay-kept-zookeeper'
 
-export const layZookeeperImageHandler: ActionHandler<ZookeeperImageAction['do']> = {
+export const layZookeeperImageHandler: ActionHandler<ZookeeperImageAction['type']> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, identifyImage(action), stepContext),
 
   async perform(action, ctx, stepContext) {
     const target = identifyImage(action)
     const plannedTree = getPlannedTrees(ctx).get(target.image)
     getPlannedTrees(ctx).clear()
-    const tree = await (action.do === 'lay-zookeeper-image'
+    const tree = await (action.type === 'lay-zookeeper-image'
       ? readTreeOfBackup(ctx, action, plannedTree)
       : (plannedTree ?? readKeptTree(ctx, action, stepContext.signal)))
     return stageZookeeperTree(ctx, { ...action, ...target }, tree, stepContext).finally(() => tree.state.close())

@@ -18,8 +18,8 @@ interface Problem {
   readonly part: PartId
   /** Null if the problem is not about a single node. */
   readonly node: NodeName | null
-  readonly says: string
-  readonly remedy: Suggestion | null
+  readonly message: string
+  readonly suggestion: Suggestion | null
 }
 
 function findProblems(runState: RunState): readonly Problem[] {
@@ -41,18 +41,18 @@ function collectProblems(
   visitParts(planParts, {
     step({ id: stepId }) {
       const stepState = stepStates.get(stepId)
-      if (stepState?.is === 'failed') problems.push({ part: stepId, node, says: stepState.error, remedy: null })
+      if (stepState?.is === 'failed') problems.push({ part: stepId, node, message: stepState.error, suggestion: null })
     },
     gate({ id: gateId, title }) {
       const { is, verdict } = gates.get(gateId) ?? {}
       if (is !== 'unwell' || !verdict) return
       // Drop hints to override a gate, because a rehearsal is never resumed.
-      const suggestion = offersOverride(verdict.remedy) ? undefined : verdict.remedy
+      const suggestion = offersOverride(verdict.suggestion) ? undefined : verdict.suggestion
       problems.push({
         part: gateId,
         node,
-        says: node ? verdict.saw : `"${title}" fails: ${verdict.saw}`,
-        remedy: suggestion ?? null,
+        message: node ? verdict.observed : `"${title}" fails: ${verdict.observed}`,
+        suggestion: suggestion ?? null,
       })
     },
   })
@@ -61,13 +61,13 @@ function collectProblems(
 
 /** Formats the problems, merging the same problem on many nodes into one line. */
 function formatProblems(problems: readonly Problem[]): readonly string[] {
-  const toMaskedMessage = ({ node, says }: Problem) =>
+  const toMaskedMessage = ({ node, message: says }: Problem) =>
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, messageWord => (messageWord === node ? 'NODE' : messageWord)) : says
   return [...Map.groupBy(problems, toMaskedMessage)].map(([maskedMessage, problemsWithMessage]) => {
     const affectedNodes = problemsWithMessage.flatMap(({ node }) => node ?? [])
     const message =
       problemsWithMessage.length === 1
-        ? (problemsWithMessage[0]?.says ?? maskedMessage)
+        ? (problemsWithMessage[0]?.message ?? maskedMessage)
         : maskedMessage.replaceAll(' on NODE', '')
     return affectedNodes.length === 0 ? message : `${formatShortList(collapseNameRanges(affectedNodes))}: ${message}`
   })
@@ -108,7 +108,7 @@ export function reportRehearsal(runState: RunState, flags: ScriptFlags): Command
       what: `${plan.cluster.name} is not ready for an upgrade.`,
       state: 'Nothing was stopped or installed.',
       next: [
-        ...uniqueSuggestions(problems.flatMap(({ remedy }) => remedy ?? [])).slice(0, 5),
+        ...uniqueSuggestions(problems.flatMap(({ suggestion }) => suggestion ?? [])).slice(0, 5),
         suggest`fix these problems, then rehearse again:  dcosctl upgrade --rehearse ${repeatScriptFlags(flags)}`,
       ],
     }),

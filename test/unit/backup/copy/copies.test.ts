@@ -195,10 +195,10 @@ test.for([
   [{ again: { directory: '/srv/backups/' } }, 'is the same place as store'],
   [{ main: { directory: '/mnt' } }, 'is the name of `store`'],
   [{ cold: { s3: { bucket: 'cold', storageClass: 'DEEP_ARCHIVE' } } }, "can't be read back"],
-] as const)('copies: %j %s', ([copies, says]) => {
+] as const)('copies: %j %s', ([copies, message]) => {
   const { file } = fakeContext({ file: { store: { directory: '/srv/backups' }, encryption: 'none', copies } }).ctx
 
-  expect(findClusterFileRuleViolations(file)).toMatchObject([{ text: expect.stringContaining(says) }])
+  expect(findClusterFileRuleViolations(file)).toMatchObject([{ text: expect.stringContaining(message) }])
 })
 
 test('a backup that was removed on purpose is no gap in the list, until it is copied back', async () => {

@@ -21,7 +21,7 @@ test.for([true, false])('a bucket with Object Lock: %s', async lock => {
     await loadAssessedBackup(ctx, 'latest').catch(String),
     await loadAssessedBackup(ctx, backup).catch(String),
     formatBackupStatus(await getBackupStatus(ctx, Promise.resolve([])), new Date()).join(),
-    (await runHealthChecks(ctx, selectHealthChecks('backup-fresh', false)))[0]?.saw,
+    (await runHealthChecks(ctx, selectHealthChecks('backup-fresh', false)))[0]?.observed,
   ]
 
   expect(answers.map(text => String(text).includes('may still be in the bucket'))).toEqual(Array(5).fill(lock))

@@ -23,7 +23,7 @@ test('a share that is not mounted is reported at once, and after nights on the e
     const { stdout, stderr } = type(line)
     expect(flat(stdout + stderr), line).toContain(`${isMissed} ${main}. Is it mounted?`)
   }
-  for (const day of [21, 22]) expect(await night(day)).toEqual({ exit: 3, says: expect.stringContaining(isMissed) })
+  for (const day of [21, 22]) expect(await night(day)).toEqual({ exit: 3, message: expect.stringContaining(isMissed) })
   expect(type('check backup-present').status).toBe(3)
   expect(metric('lost_backup', 'main')).toBe(1)
 
@@ -37,7 +37,7 @@ test('so is one backup that was deleted by hand, until somebody says that it is 
   const { night, main, type } = site({ hasCopy: false })
   for (const day of [19, 20]) await night(day)
   rmSync(join(main, 'lab', nameOn(20)), { recursive: true })
-  expect(await night(21)).toEqual({ exit: 3, says: expect.stringContaining(`backup remove ${nameOn(20)}`) })
+  expect(await night(21)).toEqual({ exit: 3, message: expect.stringContaining(`backup remove ${nameOn(20)}`) })
 
   expect(type(`backup remove ${nameOn(20)} --reason test --confirm lab`)).toMatchObject({ status: 0 })
 
@@ -50,7 +50,7 @@ test('a second store that is not mounted is reported, too', async () => {
   unmount(offsite)
 
   for (const day of [21, 22])
-    expect(await night(day)).toEqual({ exit: 3, says: expect.stringContaining(`${isMissed} store offsite`) })
+    expect(await night(day)).toEqual({ exit: 3, message: expect.stringContaining(`${isMissed} store offsite`) })
 })
 
 test('only a person fills a main store that has lost its backups, which ends the alarm', async () => {
@@ -97,7 +97,7 @@ test('the last backup of a released version is missed, but only in the store tha
   ])
   await journal.close()
 
-  expect(await night(21)).toEqual({ exit: 3, says: expect.stringContaining(isMissed) })
+  expect(await night(21)).toEqual({ exit: 3, message: expect.stringContaining(isMissed) })
 })
 
 test('a damaged record is an empty one', async () => {

@@ -86,7 +86,7 @@ export function site({ hasCopy = true, more = {} } = {}) {
         if (error && !(error instanceof DcosctlError)) throw error
         return {
           exit: error?.exitCode ?? 0,
-          says: [error?.message, error?.state, ...(error?.next ?? [])].join('\n'),
+          message: [error?.message, error?.state, ...(error?.next ?? [])].join('\n'),
         }
       },
       type(line: string) {

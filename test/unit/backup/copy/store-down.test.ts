@@ -22,7 +22,7 @@ test('the backup goes to the next store, exits with 3, and the next one fills th
   const { failedOver, night, names, putBack, metric, ctx } = await afterFailover()
   expect(failedOver).toEqual({
     exit: 3,
-    says: expect.stringMatching(/Store main can't be used: .*\n.* went to offsite/),
+    message: expect.stringMatching(/Store main can't be used: .*\n.* went to offsite/),
   })
   expect([metric('up', 'main'), metric('up', 'offsite')]).toEqual([0, 1])
   expect(metric('newest_good_timestamp_seconds', 'main')).toBe(secondsOn(20))
@@ -43,7 +43,7 @@ test('a main store that passes its test, and is full, costs no night either', as
     put: () => Promise.reject(new StoreError('no-space', store.where, 'no room left')),
   })
 
-  expect(await night(20, { spoil })).toMatchObject({ exit: 3, says: expect.stringContaining('no room left') })
+  expect(await night(20, { spoil })).toMatchObject({ exit: 3, message: expect.stringContaining('no room left') })
   expect(await names('offsite')).toEqual([nameOn(20)])
 })
 
@@ -59,7 +59,7 @@ test('if all stores fail, the error names each', async () => {
   const { night, main, offsite } = site()
   for (const directory of [main, offsite]) takeAway(directory)
 
-  expect(await night(20)).toEqual({ exit: 4, says: expect.stringMatching(/\/main: .*Store offsite can't be used/s) })
+  expect(await night(20)).toEqual({ exit: 4, message: expect.stringMatching(/\/main: .*Store offsite can't be used/s) })
 })
 
 test('`backup copy` fills the main store, also from another host', async () => {

@@ -34,7 +34,7 @@ function dcosctl(...args: readonly string[]) {
 }
 
 /** What the command does, without a process. */
-async function inspected(files: string, wanted: Partial<InspectZookeeperFlags> = {}) {
+async function inspected(files: string, expected: Partial<InspectZookeeperFlags> = {}) {
   let text = ''
   const out = new Writable({
     write(piece, _, done) {
@@ -42,7 +42,7 @@ async function inspected(files: string, wanted: Partial<InspectZookeeperFlags> =
       done()
     },
   })
-  const { error, json } = await inspectZookeeper({ files, stats: false, log: false, json: false, ...wanted }, out)
+  const { error, json } = await inspectZookeeper({ files, stats: false, log: false, json: false, ...expected }, out)
   return { lines: text.split('\n').slice(0, -1), exit: error?.exitCode ?? 0, error, json }
 }
 
@@ -50,15 +50,15 @@ const summary = z.looseObject({
   zxid: z.string().nullable(),
   znodes: z.number(),
   claim: z.string(),
-  notes: z.array(z.strictObject({ file: z.string(), offset: z.number(), expected: z.string(), saw: z.string() })),
+  notes: z.array(z.strictObject({ file: z.string(), offset: z.number(), expected: z.string(), observed: z.string() })),
 })
 const firstOf = (lines: readonly string[]) => summary.parse(JSON.parse(lines[0] ?? ''))
 
 test.each(wholeNames)('%s: --json prints the lines that ZooKeeper itself would, and ends with 0', async name => {
   const { lines, exit } = await inspected(fixture(name), { json: true })
-  const wanted = truth(`${name}.expected.jsonl.gz`)
-  expect(firstOf(lines)).toMatchObject({ claim: 'exact', zxid: wanted.summary.zxid, znodes: wanted.znodes.length })
-  expect(lines.slice(1)).toEqual(wanted.znodes)
+  const expected = truth(`${name}.expected.jsonl.gz`)
+  expect(firstOf(lines)).toMatchObject({ claim: 'exact', zxid: expected.summary.zxid, znodes: expected.znodes.length })
+  expect(lines.slice(1)).toEqual(expected.znodes)
   expect(exit).toBe(0)
 })
 

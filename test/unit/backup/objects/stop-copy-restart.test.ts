@@ -5,8 +5,8 @@ import { copyStoppedHandler, startAgainHandler } from '../../../../src/backup/ob
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
-const action = { do: 'copy-stopped', node: 'm2', service: 'zookeeper' } as const
-const close = { do: 'start-again', node: 'm2', service: 'zookeeper' } as const
+const action = { type: 'copy-stopped', node: 'm2', service: 'zookeeper' } as const
+const close = { type: 'start-again', node: 'm2', service: 'zookeeper' } as const
 
 /** m2, on which timers, units and folders are told by the test; its steps are the fake node's. */
 function nodeWhere(fake: FakeContext, answers: { copied?: boolean; active?: boolean } = {}) {

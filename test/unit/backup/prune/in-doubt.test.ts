@@ -19,7 +19,7 @@ afterEach(() => void vi.useRealTimers())
 
 async function carryOut({ plan }: { readonly plan: DcosPlan }, ctx: ClusterContext): Promise<void> {
   for (const { action } of listTopLevelSteps(plan))
-    await actionHandlers[action.do].perform(action as never, { ...ctx, cache: new Map() }, { log() {} } as never)
+    await actionHandlers[action.type].perform(action as never, { ...ctx, cache: new Map() }, { log() {} } as never)
 }
 
 function site(keep: object) {

@@ -29,7 +29,7 @@ test('a backup that a restore has read is kept for 30 days, and its record goes 
   await recordBackupUsedForRestore(store, 'orchard', night(0), 'marathon')
 
   expect(await keptIn(29)).toMatchObject([
-    { backup: night(0), because: expect.stringContaining('a restore has read it') },
+    { backup: night(0), reason: expect.stringContaining('a restore has read it') },
     { backup: night(2) },
   ])
   expect(await keptIn(31)).toMatchObject([{ backup: night(2) }])
@@ -40,7 +40,7 @@ test('a backup that a restore has read is kept for 30 days, and its record goes 
 test('the last backup before a much smaller one is kept, also when that one is gone', async () => {
   const all = { a: '1', b: '1', c: '1' }
   const { store, ctx, keptIn } = await nights(all, all, { a: '1' }, { a: '1' })
-  const kept = [{ backup: night(1), because: expect.stringContaining('much smaller') }, { backup: night(3) }]
+  const kept = [{ backup: night(1), reason: expect.stringContaining('much smaller') }, { backup: night(3) }]
 
   expect(await keptIn(0)).toMatchObject(kept)
   await deleteBackup(store, ctx.file.cluster, night(2))

@@ -65,21 +65,21 @@ const notesOnKept = ({ notes }: DcosPlan) => noteTexts({ notes: notes.filter(({ 
 
 /** As the engine does: looks, and performs what is absent. */
 async function carryOut(action: Action, ctx: ClusterContext): Promise<unknown> {
-  switch (action.do) {
+  switch (action.type) {
     case 'remove-backup': {
-      const { probe: look, perform } = actionHandlers[action.do]
+      const { probe: look, perform } = actionHandlers[action.type]
       return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     case 'remove-leftover': {
-      const { probe: look, perform } = actionHandlers[action.do]
+      const { probe: look, perform } = actionHandlers[action.type]
       return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     case 'discard-uploads': {
-      const { probe: look, perform } = actionHandlers[action.do]
+      const { probe: look, perform } = actionHandlers[action.type]
       return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     default:
-      throw new Error(`a prune does not ${action.do}`)
+      throw new Error(`a prune does not ${action.type}`)
   }
 }
 
@@ -343,7 +343,7 @@ describe('in a bucket', () => {
     expect(decision).toEqual({
       backup: backupAt('2026-11-20T02'),
       isKept: true,
-      because: `kept until ${until.toISOString()} by Object Lock`,
+      reason: `kept until ${until.toISOString()} by Object Lock`,
     })
     expect((await left(bucket))[0]).toBe(backupAt('2026-11-20T02'))
     for (const version of ofFirst) version.retention = { mode: 'GOVERNANCE', until: new Date(Date.now() - 1) }
@@ -392,7 +392,7 @@ describe('in a bucket', () => {
     const ctx = worldOf(bucket, { last: 9 })
     const [step] = (await planPrune(ctx, new Date())).plan.stages.flatMap(({ parts }) => parts)
 
-    if (step?.kind === 'step') expect(step.action).toMatchObject({ do: 'discard-uploads', keys: [dead] })
+    if (step?.kind === 'step') expect(step.action).toMatchObject({ type: 'discard-uploads', keys: [dead] })
     if (step?.kind === 'step') expect(await carryOut(step.action, ctx)).toBe('1 cancelled')
 
     expect((await Array.fromAsync(bucket.unfinished(''))).map(({ key }) => key)).toEqual([`${dead}-slow`])

@@ -34,13 +34,13 @@ test.each([
   ['paused-upgrade', '743b', 'the way back from an upgrade'],
   ['way-api', '4e11', 'newest that restores ZooKeeper as a whole'],
   ['marathon-down', '936e', 'which is much smaller'],
-])('%s: prune keeps %s, and says why', (name, suffix, because) => {
+])('%s: prune keeps %s, and says why', (name, suffix, reason) => {
   const { decisions } = unpack(name).json('backup', 'prune', '--plan')
 
   expect(decisions).toContainEqual({
     backup: expect.stringContaining(suffix),
     isKept: true,
-    because: expect.stringContaining(because),
+    reason: expect.stringContaining(reason),
   })
 })
 

@@ -28,11 +28,11 @@ test.each<[string, Night, string]>([
   ['without IAM', { lacks: ['iam-database'] }, 'newest that restores the IAM database'],
   ['without the cluster file', { lacks: ['cluster-file'] }, 'newest that has cluster-file'],
   ['with few apps', { apps: 1 }, 'which is much smaller'],
-])('backups %s do not push out the last one that has more', async (_, night, because) => {
+])('backups %s do not push out the last one that has more', async (_, night, reason) => {
   const { take, ctx, prune } = nightlyStore({ last: 1 })
   const [, whole, , newest] = [take(), take(), take(night), take(night)]
 
-  expect((await planPrune(ctx, new Date())).decisions[1]?.because).toContain(because)
+  expect((await planPrune(ctx, new Date())).decisions[1]?.reason).toContain(reason)
   expect(await prune()).toEqual([whole, newest])
 })
 
@@ -145,7 +145,7 @@ describe("the backup before an ensemble's upgrade", () => {
     vi.setSystemTime(Date.now() + 60 * dayMs)
     take({ members, lacks: ['files of zk3'] })
 
-    expect((await planPrune(ctx, new Date())).decisions[0]?.because).toContain(
+    expect((await planPrune(ctx, new Date())).decisions[0]?.reason).toContain(
       'the way back from an upgrade: kept until 30 days after the next complete backup',
     )
   })

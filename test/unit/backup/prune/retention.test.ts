@@ -46,7 +46,7 @@ describe('by example', () => {
   test('within counts from the newest backup, however old that is', () => {
     const all = moments('2020-11-19T01:55Z', '2020-11-19T02:00Z', '2020-11-20T02:00Z')
 
-    expect(decide(all, rules({ within: '1d' })).map(({ because }) => because)).toEqual([
+    expect(decide(all, rules({ within: '1d' })).map(({ reason }) => reason)).toEqual([
       'not within 1 day of the newest',
       'within 1 day of the newest',
       'within 1 day of the newest; newest that is signed and verified',
@@ -56,7 +56,7 @@ describe('by example', () => {
   test('weeks begin on Monday, and the turn of the year is in the week of its Thursday', () => {
     const all = moments('2026-12-27T02:00Z', '2026-12-28T02:00Z', '2027-01-03T02:00Z', '2027-01-04T02:00Z')
 
-    expect(decide(all, rules({ weekly: 9 })).map(({ because }) => because)).toEqual([
+    expect(decide(all, rules({ weekly: 9 })).map(({ reason }) => reason)).toEqual([
       'weekly 2026-W52',
       'weekly: a newer one of 2026-W53',
       'weekly 2026-W53',
@@ -86,7 +86,7 @@ describe('by example', () => {
       '2026-11-20T03:00Z',
     )
 
-    expect(decide(all, rules({ last: 1, daily: 2, monthly: 2, yearly: 1 })).map(({ because }) => because)).toEqual([
+    expect(decide(all, rules({ last: 1, daily: 2, monthly: 2, yearly: 1 })).map(({ reason }) => reason)).toEqual([
       'not among the last 1; daily: beyond the last 2; monthly: beyond the last 2; yearly: a newer one of 2026',
       'not among the last 1; daily: beyond the last 2; monthly: a newer one of 2026-10; yearly: a newer one of 2026',
       'daily 2026-10-31; monthly 2026-10',
@@ -173,7 +173,7 @@ describe('for any backups and any rules', () => {
         const fates = decide(all, by)
         expect(fates.map(({ backup }) => backup)).toEqual(all.toSorted())
         expect(decide(all.toReversed(), by)).toEqual(fates)
-        if (Object.values(by.keep).some(Boolean)) expect(fates.filter(({ because }) => because === '')).toEqual([])
+        if (Object.values(by.keep).some(Boolean)) expect(fates.filter(({ reason }) => reason === '')).toEqual([])
       }),
     )
   })

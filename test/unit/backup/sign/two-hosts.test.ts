@@ -60,8 +60,8 @@ test('what only looks names signers too, and exits with 0', async () => {
 
   for (const line of ['backup prune --plan', 'backup copy --plan', 'backup list', 'backup show latest'])
     expect(second.type(line), line).toMatchObject({ status: 0, stdout: expect.stringContaining('`signers`') })
-  const { remedy } = await backupFreshCheck({ ask: 'backup-fresh', atMost: 60 }, second.ctx, AbortSignal.any([]))
-  expect(remedy).toContain('`signers`')
+  const { suggestion } = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, second.ctx, AbortSignal.any([]))
+  expect(suggestion).toContain('`signers`')
 })
 
 test('an older backup with an unknown key is no alarm', async () => {

@@ -105,7 +105,7 @@ test('a server that serves something else is told apart, znode by znode', unless
   const socket = server.isShared ? withSaslLogin(await server.dial(), scratchLogin) : await server.dial()
   const compared = await compareScratchZookeeperWithBackup(socket, { expectedTree: state, zxid })
 
-  const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
+  const told = compared.differences.map(({ path, observed }) => `${path}: ${observed.split(' ')[0]}`)
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
   expect(compared.differing).toBe(4)
   expect(compared.znodes).toBe(state.totals.znodes)

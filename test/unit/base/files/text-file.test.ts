@@ -18,8 +18,8 @@ test.each([
   ['half a surrogate pair', savedAs['UTF-16BE']('a\n\ud83d\nb'), 2, 'not UTF-16'],
   ['UTF-16 without a byte-order mark', Buffer.from('a\n', 'utf16le'), 1, 'zero bytes'],
   ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 1, 'zero bytes'],
-])('%s is named with its line', (_, bytes, line, says) => {
-  expect(decodeText(bytes).problem).toEqual({ line, says: expect.stringContaining(says) })
+])('%s is named with its line', (_, bytes, line, message) => {
+  expect(decodeText(bytes).problem).toEqual({ line, message: expect.stringContaining(message) })
 })
 
 test('bytes without a problem are encoded back exactly', async () => {

@@ -53,7 +53,7 @@ test('a failed step says why, and an override who let what pass', () => {
   const it = recorder(planOf(4))
   it.start()
   it.emit({ event: 'step-failed', part: 'masters/m3/upgrade', error: 'm3 runs 2.1.1' })
-  const verdict = { well: false, saw: '2 of 3 serving', wanted: '3 of 3 serving' }
+  const verdict = { passed: false, observed: '2 of 3 serving', expected: '3 of 3 serving' }
   it.emit({ event: 'overridden', part: 'preflight/all-serving', by: 'ann', reason: 'm2 is being replaced' })
   it.emit({ event: 'gate-passed', part: 'preflight/all-serving', verdict })
 
@@ -77,7 +77,11 @@ test('a node beside a line is not named twice, unless the sentence is about it',
   it.start()
   it.stepBegins('masters/m1/upgrade')
   it.stepEnds('masters/m1/upgrade', 'm1 runs 2.2.1')
-  it.waitingGate('masters/m1/node-is-well', { saw: 'm1: dcos-mesos-master is not running', wanted: 'all well' }, 90)
+  it.waitingGate(
+    'masters/m1/node-is-well',
+    { observed: 'm1: dcos-mesos-master is not running', expected: 'all well' },
+    90,
+  )
 
   expect(linesOf(it.told).split('\n').slice(2, 5)).toEqual([
     '22:00:00 m1        > Upgrade',

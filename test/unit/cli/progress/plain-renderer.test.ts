@@ -92,16 +92,21 @@ test('a step is timed from its probe, and only the waits of its own node are nam
 
 test('gates that are asked in rounds keep their time, also when one of them passes', () => {
   const { pass, emit, lookAt } = follow(started())
-  const ask = (gate: string, well: boolean) => {
+  const ask = (gate: string, passed: boolean) => {
     lookAt(`masters/m3/${gate}`)
-    emit({ event: 'gate-asked', part: `masters/m3/${gate}`, verdict: { well, saw: gate, wanted: '' }, secondsLeft: 99 })
+    emit({
+      event: 'gate-asked',
+      part: `masters/m3/${gate}`,
+      verdict: { passed, observed: gate, expected: '' },
+      secondsLeft: 99,
+    })
   }
   for (const seconds of [10, 10]) {
     ask('all-serving', true)
     ask('node-is-well', false)
     pass(seconds)
   }
-  emit({ event: 'gate-passed', part: 'masters/m3/all-serving', verdict: { well: true, saw: '', wanted: '' } })
+  emit({ event: 'gate-passed', part: 'masters/m3/all-serving', verdict: { passed: true, observed: '', expected: '' } })
 
   expect(pass(10)).toMatch(/^\. m3: waiting for ".+" \(30 s so far\): node-is-well\n$/)
 })
@@ -127,13 +132,13 @@ test('many nodes that wait for the same share a line', () => {
 
 test('warnings are shown at once, each as one harmless line, and that of a check only once', () => {
   const run = upgradingM3()
-  const verdict = { well: true, saw: '2 of 3', wanted: '3 of 3' }
+  const verdict = { passed: true, observed: '2 of 3', expected: '3 of 3' }
   run.emit({ event: 'said', part: 'masters/m3/upgrade', text: 'lost\n\u001b[2Jit', isWarning: true })
   run.stepEnds('masters/m3/upgrade', 'done')
   for (const gate of ['all-serving', 'registrar-recovered'])
     run.emit({ event: 'gate-passed', part: `masters/m3/${gate}`, verdict: { ...verdict, warning: 'not tried' } })
   run.emit({ event: 'overridden', part: 'masters/m3/node-is-well', by: 'ann', reason: 'known' })
-  run.emit({ event: 'gate-passed', part: 'masters/m3/node-is-well', verdict: { ...verdict, well: false } })
+  run.emit({ event: 'gate-passed', part: 'masters/m3/node-is-well', verdict: { ...verdict, passed: false } })
 
   expect(render(run.told).match(/!.*/g)).toEqual([
     '! m3: lost it',
@@ -145,7 +150,7 @@ test('warnings are shown at once, each as one harmless line, and that of a check
 test('a node whose gate pauses the run before its first step is not called failed', () => {
   const run = started()
   const stop = { part: 'agents/a1/still-healthy', why: 'gate', reason: 'm2 is down' } as const
-  run.emit({ event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' })
+  run.emit({ event: 'lane-started', rolling: 'agents', node: 'a1', reason: 'it is next' })
   run.emit({ event: 'lane-stopped', rolling: 'agents', node: 'a1', stop })
 
   expect(render(run.told)).toContain('! a1 was not touched: "The cluster is still healthy" did not pass')

@@ -35,20 +35,20 @@ export function recorder(plan: DcosPlan) {
     start: () => emit({ event: 'run-started', run, plan, by: by(1) }),
     resume: () => emit({ event: 'run-resumed', by: by(2) }),
 
-    gate(part: PartId, saw: string, wanted = saw): void {
-      recording.asked(part, { well: true, saw, wanted }, 120)
-      emit({ event: 'gate-passed', part, verdict: { well: true, saw, wanted } })
+    gate(part: PartId, observed: string, expected = observed): void {
+      recording.asked(part, { passed: true, observed, expected }, 120)
+      emit({ event: 'gate-passed', part, verdict: { passed: true, observed, expected } })
     },
     /** Not well at first. */
-    waitingGate(part: PartId, verdict: Omit<CheckVerdict, 'well'>, left: number): void {
-      recording.asked(part, { ...verdict, well: false }, left)
-      emit({ event: 'gate-unwell', part, verdict: { ...verdict, well: false } })
+    waitingGate(part: PartId, verdict: Omit<CheckVerdict, 'passed'>, left: number): void {
+      recording.asked(part, { ...verdict, passed: false }, left)
+      emit({ event: 'gate-unwell', part, verdict: { ...verdict, passed: false } })
     },
     asked: (part: PartId, verdict: CheckVerdict, secondsLeft: number): void =>
       emit({ event: 'gate-asked', part, verdict, secondsLeft }),
-    stepBegins(part: PartId, ...says: readonly string[]): void {
+    stepBegins(part: PartId, ...message: readonly string[]): void {
       emit({ event: 'step-started', part })
-      for (const text of says) {
+      for (const text of message) {
         recording.pass(2)
         emit({ event: 'said', part, text })
       }
@@ -56,8 +56,8 @@ export function recorder(plan: DcosPlan) {
     stepEnds(part: PartId, evidence: string): void {
       emit({ event: 'step-finished', part, found: 'absent', evidence })
     },
-    laneBegins: (rolling: PartId, node: NodeName, because: string): void =>
-      emit({ event: 'lane-started', rolling, node, because }),
+    laneBegins: (rolling: PartId, node: NodeName, reason: string): void =>
+      emit({ event: 'lane-started', rolling, node, reason }),
     laneEnds: (rolling: PartId, node: NodeName): void => emit({ event: 'lane-finished', rolling, node }),
   }
   return recording
@@ -70,7 +70,7 @@ export function preflight(it: Recording): void {
   it.gate('preflight/zookeeper-quorum', 'm2 leads, 2 follow')
   it.waitingGate(
     'preflight/one-mesos-leader',
-    { saw: 'm1 leads, but m3 still names m2', wanted: 'one leader, recovered and known to every master' },
+    { observed: 'm1 leads, but m3 still names m2', expected: 'one leader, recovered and known to every master' },
     118,
   )
   it.pass(5)
@@ -100,8 +100,8 @@ export function takeBackup(it: Recording): void {
 }
 
 /** Up to where its script runs. */
-export function masterBegins(it: Recording, node: string, because: string): void {
-  it.laneBegins('masters', node, because)
+export function masterBegins(it: Recording, node: string, reason: string): void {
+  it.laneBegins('masters', node, reason)
   it.gate(`masters/${node}/others-are-well`, 'all others are healthy')
   it.stepBegins(`masters/${node}/upgrade`, `the script runs on ${node}`, 'Fetching packages')
 }
@@ -111,7 +111,7 @@ function masterEnds(it: Recording, node: string): void {
   it.stepEnds(`masters/${node}/upgrade`, `${node} runs 2.2.1`)
   it.waitingGate(
     `masters/${node}/all-serving`,
-    { saw: `2 of 3 serving: ${node} is down`, wanted: '3 of 3 serving, one leader' },
+    { observed: `2 of 3 serving: ${node} is down`, expected: '3 of 3 serving, one leader' },
     900,
   )
   it.pass(20)
@@ -129,8 +129,8 @@ export function masters(it: Recording): void {
     ['m2', 'leads ZooKeeper; m1 leads Marathon and Mesos'],
     ['m1', 'leads Marathon and Mesos'],
   ] as const
-  for (const [node, because] of turns) {
-    masterBegins(it, node, because)
+  for (const [node, reason] of turns) {
+    masterBegins(it, node, reason)
     masterEnds(it, node)
   }
   it.gate('masters/one-version', '2.2.1 on 3 masters')
@@ -174,9 +174,9 @@ export function agentsUntilPause(it: Recording): void {
   it.emit({ event: 'soaked', rolling: 'agents' })
   upgradeAgents(it, 'a2', 'a3')
   const verdict = {
-    saw: 'a2 is not registered (unavailable)',
-    wanted: 'active in Mesos as S1',
-    remedy: 'look at a2:  journalctl -u dcos-mesos-slave',
+    observed: 'a2 is not registered (unavailable)',
+    expected: 'active in Mesos as S1',
+    suggestion: 'look at a2:  journalctl -u dcos-mesos-slave',
   }
   it.waitingGate('agents/a2/agent-registered', verdict, 570)
 }
@@ -187,7 +187,7 @@ export function stopAgent(it: Recording, node: string): RunStopReason {
     part: `agents/${node}/agent-registered`,
     why: 'gate',
     reason: `the check "${node} is back in Mesos with its old id" did not pass within 10 min: ${node} is not registered (expected: active in Mesos)`,
-    remedy: `look at ${node}:  journalctl -u dcos-mesos-slave`,
+    suggestion: `look at ${node}:  journalctl -u dcos-mesos-slave`,
   }
   it.emit({ event: 'lane-stopped', rolling: 'agents', node, stop })
   return stop

@@ -67,7 +67,7 @@ test('what is down on purpose shows what is done meanwhile, and what brings it b
     screenAfter(done('note/first'), started('m1/stop'), done('m1/stop'), {
       event: 'gate-asked',
       part: 'm1/stopped',
-      verdict: { well: false, saw: 'm1 serves', wanted: 'm1 stopped' },
+      verdict: { passed: false, observed: 'm1 serves', expected: 'm1 stopped' },
       secondsLeft: 90,
     }),
   ).toEqual([
@@ -108,9 +108,9 @@ test('what was brought back before its turn is to do again', () => {
 
 test('held nodes are counted', () => {
   const lane = (node: string): readonly DisplayedEvent[] => [
-    { event: 'lane-started', rolling: 'agents', node, because: 'it is next' },
+    { event: 'lane-started', rolling: 'agents', node, reason: 'it is next' },
     done(`${node}/upgrade`),
-    { event: 'gate-passed', part: `${node}/serves`, verdict: { well: true, saw: 'serves', wanted: 'serves' } },
+    { event: 'gate-passed', part: `${node}/serves`, verdict: { passed: true, observed: 'serves', expected: 'serves' } },
     { event: 'lane-finished', rolling: 'agents', node },
   ]
 
@@ -132,7 +132,7 @@ test('a lane that a detached run left under way says so', () => {
     screenAfter(
       done('note/first'),
       done('m1/start'),
-      { event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' },
+      { event: 'lane-started', rolling: 'agents', node: 'a1', reason: 'it is next' },
       started('a1/upgrade'),
       { event: 'run-paused', stop },
     ).slice(0, 3),
@@ -186,7 +186,7 @@ test('the cause of a failed node stays, if the run stops for another reason', ()
   const screen = screenAfter(
     done('note/first'),
     done('m1/start'),
-    { event: 'lane-started', rolling: 'agents', node: 'a1', because: 'it is next' },
+    { event: 'lane-started', rolling: 'agents', node: 'a1', reason: 'it is next' },
     {
       event: 'lane-stopped',
       rolling: 'agents',

@@ -93,9 +93,9 @@ test('text from nodes and people stays text', () => {
     it.start()
     it.stepBegins('agents/a1/upgrade')
     it.stepEnds('agents/a1/upgrade', text)
-    it.waitingGate('agents/a1/agent-registered', { saw: text, wanted: text }, 10)
+    it.waitingGate('agents/a1/agent-registered', { observed: text, expected: text }, 10)
     it.emit({ event: 'held', node: 'a2', by: text, reason: text })
-    it.emit({ event: 'run-paused', stop: { part: text, why: 'step', reason: text, remedy: text } })
+    it.emit({ event: 'run-paused', stop: { part: text, why: 'step', reason: text, suggestion: text } })
     return pageOf(it.told, 'paused')
   }
   const hostile = `</pre></title><script>alert(1)</script><img src=x onerror="alert(2)"> ' onclick='x' "&lt;`

@@ -29,7 +29,7 @@ function hearing() {
   return {
     left,
     starts: (minutes: number, node: string) =>
-      left.handleEvent({ event: 'lane-started', rolling: 'agents', node, because: '', ...at(minutes) }),
+      left.handleEvent({ event: 'lane-started', rolling: 'agents', node, reason: '', ...at(minutes) }),
     finishes: (minutes: number, node: string) =>
       left.handleEvent({ event: 'lane-finished', rolling: 'agents', node, ...at(minutes) }),
     resumes: (minutes: number) =>

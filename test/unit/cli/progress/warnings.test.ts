@@ -7,7 +7,7 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 
 test('an agent whose instances were being moved is not said to have been started again', async () => {
   const fake = fakeContext()
-  const action = { do: 'reopen-agent', node: 'a3', id: fake.agent('a3').id } as const
+  const action = { type: 'reopen-agent', node: 'a3', id: fake.agent('a3').id } as const
 
   const result = await reopenAgentHandler.perform(action, fake.ctx, {} as StepContext)
 

@@ -106,7 +106,7 @@ describe('a bucket', unless(notInstalled(['openssl'])), () => {
         { timeoutMs: hangLimitMs, retryDelaysMs: [0, 0] },
         { env, readLogin, warn() {} },
       )
-    const read = () => store.get('key').catch(({ message, remedy }) => `${message}; ${remedy}`)
+    const read = () => store.get('key').catch(({ message, suggestion }) => `${message}; ${suggestion}`)
 
     const troubles = [...(await Promise.all([read(), read(), notify(), read(), notify()])), await read()]
 
@@ -138,7 +138,7 @@ describe('a bucket', unless(notInstalled(['openssl'])), () => {
 
     await expect(store.check()).rejects.toMatchObject({
       message: expect.stringContaining(reason),
-      remedy: expect.stringContaining('proxy.login'),
+      suggestion: expect.stringContaining('proxy.login'),
     })
   })
 
@@ -162,7 +162,7 @@ describe('a bucket', unless(notInstalled(['openssl'])), () => {
       `Write \`pathStyle: true\` beside the endpoint in the cluster file: backups.s3.corp.test ${why}.`,
     ])
     await expect((await bucket({ pathStyle: false })).store.check()).rejects.toMatchObject({
-      remedy: expect.stringContaining('pathStyle: true'),
+      suggestion: expect.stringContaining('pathStyle: true'),
     })
   })
 })

@@ -136,7 +136,7 @@ describe('behind Squid, which allows CONNECT only to port 443', unless(squidUnav
     const error = await store.get('key').catch(error => error)
 
     expect(error.message).toContain('the secret is not the right one')
-    expect(`${error.message} ${error.remedy} ${[...warnings]}`).not.toMatch(/proxy/i)
+    expect(`${error.message} ${error.suggestion} ${[...warnings]}`).not.toMatch(/proxy/i)
   })
 
   test('a bucket that it refuses is reached directly, and Squid is not asked again', async () => {
@@ -156,7 +156,7 @@ describe('behind Squid, which allows CONNECT only to port 443', unless(squidUnav
 
     await expect(store.check()).rejects.toMatchObject({
       message: expect.stringContaining(`the proxy ${squid.address} answered 403; without it: ENOTFOUND`),
-      remedy: expect.stringContaining('NO_PROXY'),
+      suggestion: expect.stringContaining('NO_PROXY'),
     })
   })
 })
@@ -219,7 +219,7 @@ describe('behind a proxy that answers in place of the server', () => {
 
     await expect(store.check()).rejects.toMatchObject({
       message: expect.stringContaining(`through the proxy ${proxy}`),
-      remedy: expect.stringMatching(/^have the proxy allow s3.corp.test, or add that to NO_PROXY/),
+      suggestion: expect.stringMatching(/^have the proxy allow s3.corp.test, or add that to NO_PROXY/),
     })
     expect(await ping('chat.corp.test', proxy)).toMatchObject({
       trouble: expect.stringMatching(new RegExp(`${status}.* through the proxy ${proxy}.*NO_PROXY`)),

@@ -17,8 +17,8 @@ test('an agent that has not come back since the leader changed is listed, inacti
 
   const agents = await fetchRegisteredAgents(leader)
 
-  expect(agents.filter(({ standing }) => standing === 'active')).toHaveLength(2)
-  expect(agents.filter(({ standing }) => standing !== 'active')).toEqual([
-    { id: '7494002d-2ba8-4457-aaa4-389b7925e892-S0', address: '10.77.0.23', standing: 'not active', utilization: null },
+  expect(agents.filter(({ state }) => state === 'active')).toHaveLength(2)
+  expect(agents.filter(({ state }) => state !== 'active')).toEqual([
+    { id: '7494002d-2ba8-4457-aaa4-389b7925e892-S0', address: '10.77.0.23', state: 'not active', utilization: null },
   ])
 })

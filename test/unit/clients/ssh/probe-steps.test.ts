@@ -44,10 +44,10 @@ test('a folder that others can write to is named', async () => {
 test.each([
   ['token', 'holds no number'],
   ['last', 'names no step'],
-])('a damaged file %s is named', async (file, says) => {
+])('a damaged file %s is named', async (file, message) => {
   const { base, probe } = await hostWith()
   mkdirSync(base)
   writeFileSync(join(base, file), 'nonsense\n')
 
-  await expect(probe()).rejects.toThrow(says)
+  await expect(probe()).rejects.toThrow(message)
 })

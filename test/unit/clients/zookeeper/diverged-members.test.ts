@@ -100,7 +100,7 @@ describe('check', () => {
     expect(await check(withCounts(28, 8, 28))).toMatchObject({
       healthy: false,
       severity: 'error',
-      saw: 'm2 has 20 znodes fewer than m1 and m3 at the same zxid',
+      observed: 'm2 has 20 znodes fewer than m1 and m3 at the same zxid',
       next: [rebuildCommand('m2')],
     })
   })
@@ -114,7 +114,7 @@ describe('check', () => {
     const diverged = clusterWithFiles('3.8.0', filesOf38(), filesOf38(), filesWithOtherData())
 
     expect({ ...(await check(fake)), copied }).toMatchObject({ healthy: true, copied: [] })
-    expect((await check(diverged.fake))?.saw).toMatch(/^m3 differs from m1 and m2: 1 changed znode/)
+    expect((await check(diverged.fake))?.observed).toMatch(/^m3 differs from m1 and m2: 1 changed znode/)
   })
 
   test('raises no alarm for a digest that all members have outlived', async () => {
@@ -129,7 +129,7 @@ describe('check', () => {
     expect(selectHealthChecks(undefined, true).map(({ id }) => id)).not.toContain('zookeeper-same-trees')
     expect(await check(fake)).toMatchObject({ healthy: true })
     expect(await check(fake, 'zookeeper-same-trees')).toMatchObject({
-      saw: expect.stringMatching(/^m2 differs from m1 and m3: .*69 missing znodes/),
+      observed: expect.stringMatching(/^m2 differs from m1 and m3: .*69 missing znodes/),
       next: [rebuildCommand('m2')],
     })
   })
@@ -137,23 +137,23 @@ describe('check', () => {
 
 describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', ask => {
   const without = (fake: FakeContext, node: string) =>
-    verdictOf(fake, { ask, node, others: fake.masters.filter(name => name !== node) }, true)
+    verdictOf(fake, { type: ask, node, others: fake.masters.filter(name => name !== node) }, true)
 
   test('keeps a healthy master up while the others disagree, and lets the odd one go', async () => {
     const fake = withCounts(28, 8, 28)
 
-    expect(await without(fake, 'm3')).toMatchObject({ well: false, remedy: rebuildCommand('m2') })
-    expect(await without(fake, 'm2')).toMatchObject({ well: true })
+    expect(await without(fake, 'm3')).toMatchObject({ passed: false, suggestion: rebuildCommand('m2') })
+    expect(await without(fake, 'm2')).toMatchObject({ passed: true })
   })
 
   test('does not advise to resume a run after it was abandoned', async () => {
     const fake = withCounts(28, 8, 28)
     const plan = await planBackupByMethod(fake.ctx, { store: '/backups', encryption: 'none' }, {}, 'ana')
     const by = { user: 'ana', host: 'desk', pid: 1, token: 1 }
-    const { remedy = '' } = await without(fake, 'm3')
+    const { suggestion = '' } = await without(fake, 'm3')
 
     const next = suggestForPausedRun(
-      { part: 'masters/m3/others', why: 'gate', reason: '', remedy },
+      { part: 'masters/m3/others', why: 'gate', reason: '', suggestion },
       createInitialRunState({ event: 'run-started', run: 'r1', plan, by }),
     )
 
@@ -166,11 +166,11 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
     fake.node('m3').zookeeper = 'closed'
 
     expect(await without(alwaysWriting(), 'm3')).toMatchObject({
-      well: true,
+      passed: true,
       warning: expect.stringContaining('m1 and m2 was not compared: too many writes'),
     })
     expect(await without(withCounts(28, 28, 28), 'm3')).not.toHaveProperty('warning')
-    expect(await without(fake, 'm3')).toMatchObject({ well: true })
+    expect(await without(fake, 'm3')).toMatchObject({ passed: true })
   })
 })
 
@@ -190,9 +190,9 @@ describe('a rebuild', () => {
   })
 
   test('has not worked while the member still differs', async () => {
-    const filled = { ask: 'member-is-filled', node: 'm2', others: ['m1', 'm3'] } as const
+    const filled = { type: 'member-is-filled', node: 'm2', others: ['m1', 'm3'] } as const
 
-    expect(await verdictOf(withCounts(28, 8, 28), filled)).toMatchObject({ well: false })
+    expect(await verdictOf(withCounts(28, 8, 28), filled)).toMatchObject({ passed: false })
   })
 
   test('is planned in an ensemble, if the other voters are a quorum', async () => {
@@ -217,7 +217,7 @@ describe('a backup', () => {
     const orElse = masters.filter(name => name !== 'm2').toReversed()
     const objects = [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2', orElse }] as const
     await takeBackupHandler.perform(
-      { do: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
+      { type: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
       ctx,
       {
         ...contextOf(),

@@ -212,17 +212,17 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
       /is for DNS:zk1.example.com, not for zk2.example.com/,
       /serverName/,
     ],
-  ])('%s is a refusal, and no outage', async (_, settings, says, remedy) => {
+  ])('%s is a refusal, and no outage', async (_, settings, message, suggestion) => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
     onTestFinished(() => void vi.unstubAllEnvs())
     const { ctx, open, sync, sockets } = connect({ tls: settings(), sasl: sasl() })
 
     const srvr = await thrownBy(ZookeeperUnaskableError, fetchZookeeperState(ctx, 'zk1'))
 
-    expect(srvr).toMatchObject({ message: expect.stringMatching(says), next: [expect.stringMatching(remedy)] })
+    expect(srvr).toMatchObject({ message: expect.stringMatching(message), next: [expect.stringMatching(suggestion)] })
     expect(provesServiceDown(srvr)).toBe(false)
-    expect((await thrownBy(ZookeeperTlsError, open())).message).toMatch(says)
-    expect((await thrownBy(ZookeeperTlsError, sync())).message).toMatch(says)
+    expect((await thrownBy(ZookeeperTlsError, open())).message).toMatch(message)
+    expect((await thrownBy(ZookeeperTlsError, sync())).message).toMatch(message)
     expect(sockets).toHaveLength(3)
   })
 
@@ -341,8 +341,8 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
       [() => ({ cert: server.client.cert }), /has no private key/],
       [() => tls({ key: server.ca.key }), /does not belong to the certificate/],
       [() => tls({ cert: at('client.p12') }), /has its own key/],
-    ])('a file that can not be used is a mistake of usage: %#', async (settings, says) => {
-      expect(await refusalOf(settings())).toMatchObject({ code: 'USAGE', message: expect.stringMatching(says) })
+    ])('a file that can not be used is a mistake of usage: %#', async (settings, message) => {
+      expect(await refusalOf(settings())).toMatchObject({ code: 'USAGE', message: expect.stringMatching(message) })
     })
   })
 })

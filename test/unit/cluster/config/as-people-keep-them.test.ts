@@ -56,7 +56,7 @@ test('a recipient with any character wrong or missing is named with the cluster 
     for (const typed of ['', recipient[at] === 'q' ? 'p' : 'q']) {
       const wrong = recipient.slice(0, at) + typed + recipient.slice(at + 1)
       expect(parseClusterFile(`${clusterFile}encryption: [${recipient}, ${wrong}]`)).toMatchObject({
-        warnings: [{ line: 7, path: 'encryption[1]', says: expect.stringContaining('typo') }],
+        warnings: [{ line: 7, path: 'encryption[1]', message: expect.stringContaining('typo') }],
       })
     }
 })
@@ -100,8 +100,8 @@ test.each([
   ['the file is empty', '', 'utf8'],
   ['the file is empty', '# later\n', 'utf8'],
   ['it has zero bytes, like UTF-16 without a byte-order mark', clusterFile, 'utf16le'],
-] as const)('the only mistake of a cluster file is that %s', async (says, content, encoding) => {
-  await expect(load(content, encoding)).rejects.toThrow(new RegExp(`has a mistake:\\s+line 1: ${says}`))
+] as const)('the only mistake of a cluster file is that %s', async (message, content, encoding) => {
+  await expect(load(content, encoding)).rejects.toThrow(new RegExp(`has a mistake:\\s+line 1: ${message}`))
 })
 
 test.each([
@@ -114,16 +114,16 @@ test.each([
   [6, 'no-break space after the colon', 'user: ', 'user:\u00a0'],
   [6, 'no-break space in column 1', '  user', '\u00a0 user'],
   [2, 'zero-width space in column 12', 'lab', 'lab\u200b'],
-])('line %i has a %s', (line, says, from, to) => {
+])('line %i has a %s', (line, message, from, to) => {
   expect(parseClusterFile(clusterFile.replace(from, to))).toHaveProperty('findings.0', {
     line,
     path: '',
-    says: expect.stringContaining(says),
+    message: expect.stringContaining(message),
   })
 })
 
 test('a tab is one mistake, and a no-break space in a comment is none', () => {
   expect(parseClusterFile(`${clusterFile.replace('  name', '\tname')}# 5\u00a0m`)).toMatchObject({
-    findings: [{ line: 2, says: expect.stringContaining('Tabs') }],
+    findings: [{ line: 2, message: expect.stringContaining('Tabs') }],
   })
 })

@@ -69,8 +69,8 @@ stoer: { directory: /backups }
       '13 upgrade.agents.atMost',
       '14 stoer',
     ])
-    for (const { says } of findings) expect(says).toMatch(/\w/)
-    expect(findings[1]?.says).toBe('is not a key that dcosctl knows')
+    for (const { message } of findings) expect(message).toMatch(/\w/)
+    expect(findings[1]?.message).toBe('is not a key that dcosctl knows')
   })
 
   test.each([
@@ -98,20 +98,20 @@ stoer: { directory: /backups }
       'must be a whole number from 1 on, or auto',
     ],
     [`${good}upgrade: { agents: { canaries: none } }\n`, 'upgrade.agents.canaries', 'must be a number'],
-  ])('say what is wrong in the words of the file (%#)', (text, path, says) => {
-    expect(findingsOf(text)).toMatchObject([{ path, says }])
+  ])('say what is wrong in the words of the file (%#)', (text, path, message) => {
+    expect(findingsOf(text)).toMatchObject([{ path, message }])
   })
 
   test('rules between parts: an even number of masters, names twice, a store that does not say how it is encrypted', () => {
     const two = good.replace(/ {2}- \{ name: m3.*\n/, '')
     expect(findingsOf(two)).toMatchObject([
-      { line: 2, path: 'masters', says: expect.stringContaining('names 2 masters') },
+      { line: 2, path: 'masters', message: expect.stringContaining('names 2 masters') },
     ])
     expect(findingsOf(good.replace('name: m3', 'name: m1'))).toMatchObject([
-      { line: 5, path: 'masters[2].name', says: 'm1 is already used at masters.0.name' },
+      { line: 5, path: 'masters[2].name', message: 'm1 is already used at masters.0.name' },
     ])
     expect(findingsOf(`${good}store: { directory: /b }\n`)).toMatchObject([
-      { line: 7, path: 'store', says: expect.stringContaining('encryption') },
+      { line: 7, path: 'store', message: expect.stringContaining('encryption') },
     ])
   })
 
@@ -119,7 +119,7 @@ stoer: { directory: /backups }
     const masters = Array.from({ length: 11 }, (_, at) => `  - { name: m${at + 1}, address: 10.0.0.${at + 11} }\n`)
     const file = good.replace(/^masters:\n( {2}- .*\n)+/m, `masters:\n${masters.join('')}`)
 
-    expect(findingsOf(file)).toMatchObject([{ path: 'masters', says: expect.stringContaining('names 11 masters') }])
+    expect(findingsOf(file)).toMatchObject([{ path: 'masters', message: expect.stringContaining('names 11 masters') }])
   })
 
   test('a wait that no timer can be set for is cut, and an odd name stays: earlier releases accepted both', () => {
@@ -128,8 +128,8 @@ stoer: { directory: /backups }
     expect(parseClusterFile(file)).toMatchObject({
       file: { ssh: { connectWithin: '24d' } },
       warnings: [
-        { path: 'masters[2].name', says: '10.0.0.99 looks like the address of another node' },
-        { path: 'ssh.connectWithin', says: 'is 25d, which is too long: 24d is used' },
+        { path: 'masters[2].name', message: '10.0.0.99 looks like the address of another node' },
+        { path: 'ssh.connectWithin', message: 'is 25d, which is too long: 24d is used' },
       ],
     })
   })
@@ -142,7 +142,7 @@ stoer: { directory: /backups }
     expect(findingsOf('cluster:\n  name: "orchard\nmasters: [\n')[0]?.line).toBeGreaterThan(1)
     expect(findingsOf(`${good}ssh: { user: root }\n`)[0]).toMatchObject({
       line: 7,
-      says: expect.stringContaining('"ssh" is there twice'),
+      message: expect.stringContaining('"ssh" is there twice'),
     })
   })
 })

@@ -22,7 +22,7 @@ test.each([
   const { result: answer, steps } = await countWork(() => parseClusterFile(text))
 
   expect(answer).toMatchObject({
-    findings: [{ line: 1, says: expect.stringContaining('too much for a cluster file') }],
+    findings: [{ line: 1, message: expect.stringContaining('too much for a cluster file') }],
   })
   expect('findings' in answer && answer.findings).toHaveLength(1)
   expect(steps).toBeLessThan(many / 10)
@@ -35,7 +35,7 @@ test.each(['[', '- ', '&a ', '? ', '"a"'])(
 
     const { result: answer, steps } = await parse(4e6)
 
-    expect(answer).toMatchObject({ findings: [{ says: expect.stringContaining('too much for a cluster file') }] })
+    expect(answer).toMatchObject({ findings: [{ message: expect.stringContaining('too much for a cluster file') }] })
     expect(steps / (await parse(2e6)).steps).toBeLessThan(1.1)
   },
 )
@@ -44,7 +44,7 @@ test('too many masters are one finding, whatever else is wrong with each', () =>
   const text = `${head}masters:\n${lines(5000, () => '  - {}\n')}`
 
   expect(parseClusterFile(text)).toEqual({
-    findings: [{ line: 2, path: 'masters', says: 'names 5000 masters; DC/OS has 1, 3, 5, 7 or 9' }],
+    findings: [{ line: 2, path: 'masters', message: 'names 5000 masters; DC/OS has 1, 3, 5, 7 or 9' }],
   })
 })
 
@@ -52,7 +52,7 @@ test('of thousands of mistakes the first hundred are told, and how many more the
   const parsed = parseClusterFile(`${head}${masters}nodes:\n${lines(5000, n => `  ${address(n)}: { nam: a }\n`)}`)
 
   expect('findings' in parsed && parsed.findings).toHaveLength(101)
-  expect('findings' in parsed && parsed.findings.map(({ says }) => says)).toContain('and 4900 more')
+  expect('findings' in parsed && parsed.findings.map(({ message }) => message)).toContain('and 4900 more')
 })
 
 test('ten thousand agents, each with a name and a way to reach it, are read', () => {

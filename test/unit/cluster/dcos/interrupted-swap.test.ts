@@ -60,7 +60,7 @@ function finish(root: string, dieAt = 0) {
     env: { PATH: `${bin}:${process.env.PATH ?? ''}` },
     encoding: 'utf8',
   })
-  return { exit: ran.status, says: ran.stdout, commands: existsSync(counts) ? readFileSync(counts).length : 0 }
+  return { exit: ran.status, message: ran.stdout, commands: existsSync(counts) ? readFileSync(counts).length : 0 }
 }
 
 function expectNew(root: string): void {
@@ -82,7 +82,7 @@ describe.each(cuts)('cut off with $archived names archived and $moved moved', cu
   test('everything that is left is moved', () => {
     const root = nodeWith(cut)
 
-    expect(finish(root)).toMatchObject({ exit: 0, says: '' })
+    expect(finish(root)).toMatchObject({ exit: 0, message: '' })
 
     expectNew(root)
   })
@@ -93,7 +93,7 @@ describe.each(cuts)('cut off with $archived names archived and $moved moved', cu
       const root = nodeWith(cut)
       expect(finish(root, dieAt).exit, `killed at command ${dieAt}`).not.toBe(0)
 
-      expect(finish(root), `after a kill at command ${dieAt}`).toMatchObject({ exit: 0, says: '' })
+      expect(finish(root), `after a kill at command ${dieAt}`).toMatchObject({ exit: 0, message: '' })
 
       expectNew(root)
     }
@@ -103,15 +103,15 @@ describe.each(cuts)('cut off with $archived names archived and $moved moved', cu
 test('before anything was moved, nothing is moved: pkgpanda can begin again', () => {
   const root = nodeWith({ archived: 0, moved: 0 })
 
-  expect(finish(root)).toMatchObject({ exit: 0, says: 'unmoved\n', commands: 0 })
+  expect(finish(root)).toMatchObject({ exit: 0, message: 'unmoved\n', commands: 0 })
 })
 
 test('where a name is missing altogether, nothing is moved', () => {
   const root = nodeWith({ archived: 9, moved: 0 })
   rmSync(join(root, `${dcos}/lib.new`), { recursive: true })
 
-  const { exit, says, commands } = finish(root)
+  const { exit, message, commands } = finish(root)
 
   expect([exit, commands]).toEqual([1, 0])
-  expect(says).toContain('lib.new is there: abandon this run, then use dcosctl node reinstall')
+  expect(message).toContain('lib.new is there: abandon this run, then use dcosctl node reinstall')
 })

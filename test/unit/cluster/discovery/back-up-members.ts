@@ -31,7 +31,7 @@ export async function backUp(
 ) {
   const objects = [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from, orElse }] as const
   const action = {
-    do: 'take-backup',
+    type: 'take-backup',
     way: 'files',
     store: store.where,
     encryption: 'none',

@@ -51,7 +51,7 @@ describe('a survey', () => {
       name: 'a1',
       address: '127.0.0.21',
       id: '68f22737-S0',
-      standing: 'active',
+      state: 'active',
       version: '2.1.1',
     })
     expect(marathon).toEqual({
@@ -129,7 +129,7 @@ describe('who leads', () => {
     node('m2').reachable = false
     await expect(getMasterHealth(ctx, 'm2')).rejects.toThrow("m2 can't be reached")
     node('m2').reachable = true
-    expect(await getMasterHealth(ctx, 'm2')).toMatchObject({ standing: 'standby', recovered: true })
+    expect(await getMasterHealth(ctx, 'm2')).toMatchObject({ state: 'standby', recovered: true })
   })
 
   test('a known leader is asked where no rate limit holds, and is found out when it has stepped down', async () => {
@@ -142,12 +142,12 @@ describe('who leads', () => {
     fake.leaders({ mesos: 'm1' })
 
     const first = await askAnew()
-    expect(first.standing).toBe('leading')
+    expect(first.state).toBe('leading')
     expect([await askAnew(), await askAnew()]).toEqual([first, first])
     expect(heard.get('m1/metrics/snapshot')).toHaveLength(1)
 
     fake.leaders({ mesos: 'm2' })
-    expect([await askAnew(), await askAnew()]).toMatchObject([{ standing: 'standby' }, { standing: 'standby' }])
+    expect([await askAnew(), await askAnew()]).toMatchObject([{ state: 'standby' }, { state: 'standby' }])
     expect(heard.get('m1/api/v1')).toHaveLength(3)
   })
 

@@ -51,7 +51,7 @@ test("a run begins with the plan's estimate, and corrects it by the first node",
   const by = { user: 'ops', host: 'control', pid: 1, token: 1 }
   const times = createTimeLeftEstimator()
   times.handleEvent({ event: 'run-started', run: 'r', plan: { ...plan, estimates }, by, at: at(0) })
-  times.handleEvent({ event: 'lane-started', rolling: masters.id, node: 'm1', because: '', at: at(0) })
+  times.handleEvent({ event: 'lane-started', rolling: masters.id, node: 'm1', reason: '', at: at(0) })
   expect(times.formatTimeLeft(masters, 0)).toBe('about 15 min left, 30 min in all')
 
   times.handleEvent({ event: 'lane-finished', rolling: masters.id, node: 'm1', at: at(10) })

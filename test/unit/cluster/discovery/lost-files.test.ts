@@ -81,16 +81,16 @@ for (const { release, hasDigests } of servers) {
         for (const damage of [{}, ...(await fc.sample(fc.noBias(damageOf(member)), { seed: seed + index, numRuns }))]) {
           const label = `${member.name} with ${JSON.stringify(Object.entries(damage))} of ${listDataFiles(member)}`
           const damaged = () => open({ [member.name]: damage })
-          const check = { ask: 'files-complete', members: [member.name] } as const
+          const check = { type: 'files-complete', members: [member.name] } as const
           const gate = await filesCompleteCheck(check, damaged().ctx, stepContext.signal)
           const backup = await backUp(damaged(), [member.name])
 
           expect(backup.tree, label).toEqual(record)
           // The two may disagree, since their own sessions can make the server write a snapshot in between.
           expect(gate.warning, label).toBeUndefined()
-          answers[gate.well ? 'passed' : 'paused']++
-          if (Object.keys(damage).length === 0) expect([gate.well, backup.absent], label).toEqual([true, []])
-          else if (gate.well) {
+          answers[gate.passed ? 'passed' : 'paused']++
+          if (Object.keys(damage).length === 0) expect([gate.passed, backup.absent], label).toEqual([true, []])
+          else if (gate.passed) {
             const server = await serve(copyWithDamage(member, damage), { classPath, jvmFlags, isStandalone: true })
             // A server that does not start loses nothing. Its trial finds that.
             if (server.state)

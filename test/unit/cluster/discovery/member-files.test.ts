@@ -110,8 +110,8 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect(await checkMemberFiles(withoutLogin(lost), 'zk1')).toMatchObject({ answer: 'no' })
     const doubtful = loseEpochs(member, epochNumbers[0] ?? 0)
     expect(
-      await filesCompleteCheck({ ask: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
-    ).toMatchObject({ well: false, isUnproven: true, saw: expect.stringContaining('have nothing of epoch') })
+      await filesCompleteCheck({ type: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
+    ).toMatchObject({ passed: false, isUnproven: true, observed: expect.stringContaining('have nothing of epoch') })
     expect((await backUp(open({ zk1: doubtful }, { hasLogin: false }), ['zk1'])).content).toMatchObject({
       notComparedWithServer: expect.any(String),
     })
@@ -148,9 +148,9 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     })
     const scope = { ctx: damage('zk1', 'zk2').ctx, masters: all }
     expect(await membersHaveSameDataHealthCheck.ask(scope as never, 0)).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('files on zk1 and zk2 lack data'),
-      remedy: repair,
+      passed: false,
+      observed: expect.stringContaining('files on zk1 and zk2 lack data'),
+      suggestion: repair,
     })
     await expect(planZookeeperRebuild(damage('zk1', 'zk2').ctx, 'zk3', [])).rejects.toThrow('Only zk3 is known to have')
 
@@ -179,19 +179,19 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect((await readCurrentMemberZnodeTrees(damage(...all).ctx)).incomplete).toEqual({ members: all, isAll: true })
 
     const { ctx } = damage('zk1')
-    expect(await filesCompleteCheck({ ask: 'files-complete', members: all }, ctx, signal)).toMatchObject({
-      well: false,
-      remedy: repair,
+    expect(await filesCompleteCheck({ type: 'files-complete', members: all }, ctx, signal)).toMatchObject({
+      passed: false,
+      suggestion: repair,
     })
-    expect(await filesCompleteCheck({ ask: 'files-complete', members: ['zk2'] }, ctx, signal)).toMatchObject({
-      well: true,
+    expect(await filesCompleteCheck({ type: 'files-complete', members: ['zk2'] }, ctx, signal)).toMatchObject({
+      passed: true,
     })
     expect(
-      await membersCanStartCheck({ ask: 'members-can-start', members: [{ node: 'zk1' }] }, ctx, signal),
+      await membersCanStartCheck({ type: 'members-can-start', members: [{ node: 'zk1' }] }, ctx, signal),
     ).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('would lose what its files lack'),
-      remedy: repair,
+      passed: false,
+      observed: expect.stringContaining('would lose what its files lack'),
+      suggestion: repair,
     })
   })
 
@@ -250,7 +250,7 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     const { ctx } = open()
     const host = await ctx.hosts.host('zk1')
     const fullHost = { ...host, run: async () => ({ exit: 0, stdout: '70000\n', stderr: '' }) }
-    const action = { do: 'write-snapshot', node: 'zk1' } as const
+    const action = { type: 'write-snapshot', node: 'zk1' } as const
     await expect(writeSnapshotHandler.perform(action, withHost(ctx, fullHost), stepContext)).rejects.toThrow(
       'for a snapshot',
     )

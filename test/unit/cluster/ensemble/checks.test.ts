@@ -12,7 +12,7 @@ import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from '
 
 async function findings({ ctx }: FakeEnsemble): Promise<readonly string[]> {
   const results = await runHealthChecks(ctx, selectHealthChecks(undefined, false, false, 'zookeeper'))
-  return results.filter(({ healthy }) => !healthy).map(({ id, severity, saw }) => `${severity} ${id}: ${saw}`)
+  return results.filter(({ healthy }) => !healthy).map(({ id, severity, observed }) => `${severity} ${id}: ${observed}`)
 }
 
 test('three voters and an observer are healthy, though they answer only srvr', async () => {
@@ -50,12 +50,12 @@ test('a member that outweighs the others may not fail', async () => {
 
 test('a member without which the others have no quorum is not stopped for a rebuild', async () => {
   const { ctx } = await withSettings('group.1=1:2:3\nweight.2=3')
-  const check = { ask: 'others-can-fill', node: 'zk2', others: ['zk1', 'zk3'] } as const
+  const check = { type: 'others-can-fill', node: 'zk2', others: ['zk1', 'zk3'] } as const
 
   await expect(planZookeeperRebuild(ctx, 'zk2', [])).rejects.toThrow('without it, the others have no quorum')
   expect(await othersCanFillCheck(check, ctx, new AbortController().signal)).toMatchObject({
-    well: false,
-    saw: 'without zk2, the others have no quorum',
+    passed: false,
+    observed: 'without zk2, the others have no quorum',
   })
 })
 
@@ -130,8 +130,8 @@ test('without a quorum, the checks of what servers report want an answer, and no
   )
 
   expect(await runHealthChecks(ensemble.ctx, checks)).toMatchObject([
-    { healthy: false, wanted: 'an answer' },
-    { healthy: false, wanted: 'an answer' },
+    { healthy: false, expected: 'an answer' },
+    { healthy: false, expected: 'an answer' },
   ])
 })
 
@@ -206,6 +206,9 @@ test.each([
   member(2).answer = (script, options) => (script === listJarsScript ? runLocally(script, options) : undefined)
 
   expect(await runHealthChecks(ctx, selectHealthChecks('one-release', false, false, 'zookeeper'))).toMatchObject([
-    { healthy, saw: expect.stringContaining(healthy ? 'every member' : 'zk2: its class path has zookeeper-3.8.6.jar') },
+    {
+      healthy,
+      observed: expect.stringContaining(healthy ? 'every member' : 'zk2: its class path has zookeeper-3.8.6.jar'),
+    },
   ])
 })

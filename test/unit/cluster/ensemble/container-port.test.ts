@@ -141,5 +141,5 @@ test('scripts on this machine find their programs without a PATH', async () => {
 test('a key of `via` that the connection string lacks is refused, since that server would be asked directly', () => {
   const text = JSON.stringify({ kind: 'zookeeper', cluster, connect: 'zoo1:2181', via: { zo1: { host: 'a' } } })
 
-  expect(parseClusterFile(text)).toMatchObject({ findings: [{ says: 'is not a host of `connect`' }] })
+  expect(parseClusterFile(text)).toMatchObject({ findings: [{ message: 'is not a host of `connect`' }] })
 })

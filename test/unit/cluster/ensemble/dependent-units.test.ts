@@ -24,20 +24,20 @@ function checkWith(boundBy: string) {
     const { exit, said } = sh(withVariables(script, { unit: 'zookeeper.service' }))
     return { exit: exit ?? 1, stdout: said, stderr: '' }
   }
-  const check = { ask: 'members-ready', members: ['zk1', 'zk2'], room: 0 } as const
+  const check = { type: 'members-ready', members: ['zk1', 'zk2'], room: 0 } as const
   return membersReadyCheck({ ...check, members: [...check.members] }, ctx, new AbortController().signal)
 }
 
 test('a member is not stopped while that would stop a bound unit for good', async () => {
   expect(await checkWith('exporter.service kafka.service')).toMatchObject({
-    well: false,
-    saw: expect.stringMatching(/^zk2: kafka.service would stop with zookeeper.service.*BindsTo= to Requires=/),
+    passed: false,
+    observed: expect.stringMatching(/^zk2: kafka.service would stop with zookeeper.service.*BindsTo= to Requires=/),
   })
 })
 
 test.each(['', 'stopped.service broken.service', 'exporter.service agent.service'])(
   'bound units that are down, or that start with ZooKeeper, are no obstacle: %j',
   async boundBy => {
-    expect(await checkWith(boundBy)).toMatchObject({ well: true })
+    expect(await checkWith(boundBy)).toMatchObject({ passed: true })
   },
 )

@@ -16,7 +16,7 @@ import { restartMemberHandler } from '../../../../src/operations/members/steps.t
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 /** @param says what each member's script prints after the lines of a healthy one */
-async function open(ensemble: FakeEnsemble, says: Readonly<Record<string, readonly string[]>> = {}) {
+async function open(ensemble: FakeEnsemble, message: Readonly<Record<string, readonly string[]>> = {}) {
   await ensemble.logIn()
   const { ctx } = ensemble
   const probes = new Map<string, readonly string[]>()
@@ -27,13 +27,13 @@ async function open(ensemble: FakeEnsemble, says: Readonly<Record<string, readon
       expect(options.runAs).toBe('root-if-allowed')
       probes.set(name, options.args ?? [])
       const healthy = await real.run(script, options)
-      return { ...healthy, stdout: [healthy.stdout, ...(says[name] ?? [])].join('\n') }
+      return { ...healthy, stdout: [healthy.stdout, ...(message[name] ?? [])].join('\n') }
     }
     return { ...real, run }
   }
   const opened = { ...ctx, hosts: { ...ctx.hosts, host } }
   const ask = (stopping: string) =>
-    mastersCanLeadCheck({ ask: 'masters-can-lead', stopping }, opened, new AbortController().signal)
+    mastersCanLeadCheck({ type: 'masters-can-lead', stopping }, opened, new AbortController().signal)
   return { ctx: opened, probes, ask }
 }
 
@@ -47,7 +47,7 @@ test('each member tries the voters as its own lines name them', async () => {
   addSettings(ensemble, 'server.2=0.0.0.0:2888:3888\nserver.3=[fd00::3]:2999:3999', 2)
   const { ask, probes } = await open(ensemble)
 
-  expect(await ask('zk1')).toMatchObject({ well: true, saw: 'tried on 4 members' })
+  expect(await ask('zk1')).toMatchObject({ passed: true, observed: 'tried on 4 members' })
   expect(probes.get('zk2')).toEqual(['zk1/2888', 'zk1/3888', 'fd00::3/2999', 'fd00::3/3999'])
   expect(probes.get('zk4')).toHaveLength(6)
 })
@@ -59,10 +59,10 @@ test('a member that had not started at the login is tried with the settings that
   addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
   ensemble.member(3).process = usualProcess
 
-  const served = await membersServeCheck({ ask: 'members-serve', members: ['zk3'] }, ctx, new AbortController().signal)
+  const served = await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, new AbortController().signal)
   await ask('zk1')
 
-  expect(served).toMatchObject({ well: true })
+  expect(served).toMatchObject({ passed: true })
   expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])
 })
 
@@ -72,10 +72,10 @@ test('a member that a step has restarted is tried with its new settings', async 
   const { signal } = new AbortController()
   const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} }
 
-  await restartMemberHandler.perform({ do: 'restart-member', node: 'zk3' }, ctx, stepContext)
+  await restartMemberHandler.perform({ type: 'restart-member', node: 'zk3' }, ctx, stepContext)
   // An image may write zoo.cfg at its start, after the step has ended.
   addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
-  await membersServeCheck({ ask: 'members-serve', members: ['zk3'] }, ctx, signal)
+  await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, signal)
   await ask('zk1')
 
   expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])
@@ -93,9 +93,9 @@ test('a container that does not publish its quorum port is told a restart that t
 
   const verdict = await ask('zk2')
 
-  expect(verdict).toMatchObject({ well: false, saw: expect.stringContaining('zk3 does not publish port 2888') })
-  expect(verdict.remedy).toEqual(expect.stringContaining('dcosctl node restart zk3 --install-command'))
-  expect(await ask('zk3')).toMatchObject({ well: true })
+  expect(verdict).toMatchObject({ passed: false, observed: expect.stringContaining('zk3 does not publish port 2888') })
+  expect(verdict.suggestion).toEqual(expect.stringContaining('dcosctl node restart zk3 --install-command'))
+  expect(await ask('zk3')).toMatchObject({ passed: true })
 })
 
 test('a standalone server needs only its folders', async () => {
@@ -104,8 +104,10 @@ test('a standalone server needs only its folders', async () => {
     await open(fakeEnsemble(1), { zk1: ['snapshots free=0 4096 0 0'] }),
   ]
 
-  expect(await fine.ask('zk1')).toMatchObject({ well: true, saw: 'tried on 1 member' })
-  expect(await full.ask('zk1')).toMatchObject({ remedy: 'see what fills the disk:  dcosctl node exec zk1 -- df -h' })
+  expect(await fine.ask('zk1')).toMatchObject({ passed: true, observed: 'tried on 1 member' })
+  expect(await full.ask('zk1')).toMatchObject({
+    suggestion: 'see what fills the disk:  dcosctl node exec zk1 -- df -h',
+  })
 })
 
 test('one command repairs both folders of all members, in the gate and in `check`, but not in `status`', async () => {
@@ -114,13 +116,13 @@ test('one command repairs both folders of all members, in the gate and in `check
     zk2: [logs, 'snapshots denied=root .'],
     zk3: [logs, 'transactions denied=root .'],
   })
-  const remedy =
+  const suggestion =
     'give it back to zookeeper:  dcosctl node exec zk2 zk3 --sudo -- chown -R zookeeper: /data/version-2 /logs/version-2'
 
   const checks = await runHealthChecks(ctx, selectHealthChecks(undefined, false, false, 'zookeeper'))
 
-  expect(await ask('zk1')).toMatchObject({ well: false, remedy })
-  expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'members-can-lead', next: [remedy] }])
+  expect(await ask('zk1')).toMatchObject({ passed: false, suggestion })
+  expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'members-can-lead', next: [suggestion] }])
   expect(quickHealthChecks.map(({ id }) => id)).not.toContain('members-can-lead')
 })
 
@@ -133,14 +135,14 @@ test.each([
     ['address of zk1=203.0.113.1', 'unused=203.0.113.1'],
     "on zk2, the name zk1 resolves to 203.0.113.1, which is not zk1's address",
   ],
-])('with %j, not even zk1 may stop', async (zk2, saw) => {
-  expect(await (await open(fakeEnsemble(), { zk2 })).ask('zk1')).toMatchObject({ well: false, saw })
+])('with %j, not even zk1 may stop', async (zk2, observed) => {
+  expect(await (await open(fakeEnsemble(), { zk2 })).ask('zk1')).toMatchObject({ passed: false, observed })
 })
 
 test('an address behind NAT is right if the member is connected to it', async () => {
   const { ask } = await open(fakeEnsemble(), { zk2: ['address of zk1=203.0.113.1'] })
 
-  expect(await ask('zk3')).toMatchObject({ well: true })
+  expect(await ask('zk3')).toMatchObject({ passed: true })
 })
 
 test('one missing answer does not spare a member the trial of the election', async () => {
@@ -149,7 +151,7 @@ test('one missing answer does not spare a member the trial of the election', asy
   let asked = 0
   Object.defineProperty(ensemble.member(2), 'mode', { get: () => (++asked === 1 ? 'looking' : 'follower') })
 
-  expect(await ask('zk2')).toMatchObject({ well: false })
+  expect(await ask('zk2')).toMatchObject({ passed: false })
 })
 
 test.each([{ process: undefined }, { mode: 'looking' }])('a member with %o is never held back', async state => {
@@ -157,7 +159,7 @@ test.each([{ process: undefined }, { mode: 'looking' }])('a member with %o is ne
   Object.assign(ensemble.member(2), state)
   const { ask } = await open(ensemble, { zk3: ['snapshots denied=root .'] })
 
-  expect(await ask('zk2')).toMatchObject({ well: true, saw: 'zk2 is down already' })
+  expect(await ask('zk2')).toMatchObject({ passed: true, observed: 'zk2 is down already' })
 })
 
 test('what was not tried is said, and fails nothing', async () => {
@@ -167,8 +169,8 @@ test('what was not tried is said, and fails nothing', async () => {
   const { ask } = await open(ensemble, { zk2: ['snapshots closed=yes'] })
 
   expect(await ask('zk1')).toMatchObject({
-    well: true,
-    saw: 'tried on 3 members; folders of ZooKeeper not checked on zk2; firewall rules not read, as only root may',
+    passed: true,
+    observed: 'tried on 3 members; folders of ZooKeeper not checked on zk2; firewall rules not read, as only root may',
   })
 })
 

@@ -28,13 +28,13 @@ const logIn = async (...changes: readonly Change[]): Promise<void> =>
 
 async function expectOnlyReadable(words: string, ...changes: readonly Change[]): Promise<void> {
   const { ctx, setup } = await logInAfter(changes)
-  const ready = { ask: 'members-ready', members: ['zk2'], room: 0 } as const
+  const ready = { type: 'members-ready', members: ['zk2'], room: 0 } as const
 
   expect(setup).toMatchObject({ myid: 2, dataDir: '/data', dataLogDir: '/data' })
   await expect(refuseIfSettingsChanged(ctx)).rejects.toThrow(words)
   expect(await membersReadyCheck(ready, ctx, new AbortController().signal)).toMatchObject({
-    well: false,
-    saw: expect.stringContaining(words),
+    passed: false,
+    observed: expect.stringContaining(words),
   })
 }
 

@@ -47,14 +47,14 @@ test('a restore names every member that it could not stop, or not start again', 
   member(5).process = undefined
   const members = ctx.file.masters.map(({ name }) => name)
 
-  const { well, saw } = await membersReadyCheck(
-    { ask: 'members-ready', members, room: 100 },
+  const { passed, observed } = await membersReadyCheck(
+    { type: 'members-ready', members, room: 100 },
     ctx,
     new AbortController().signal,
   )
 
-  expect(well).toBe(false)
-  expect(saw.split('; ')).toEqual([
+  expect(passed).toBe(false)
+  expect(observed.split('; ')).toEqual([
     'zk1: supervisord runs ZooKeeper, and would start it again at once',
     'zk2: port 2181 is in use, but not by a ZooKeeper of the user zookeeper',
     'zk3: ZooKeeper runs in zookeeper.service, and the cluster file names old.service',
@@ -66,14 +66,14 @@ test.each([
   ['/opt/zkServer.sh start', false],
   ['/opt/zookeeper-server-start.sh -daemon zoo.cfg', false],
   ['/opt/zkServer.sh start-foreground', true],
-])('a restore needs a start that stays in the foreground: %s', async (start, well) => {
+])('a restore needs a start that stays in the foreground: %s', async (start, passed) => {
   const { ctx, member } = fakeEnsemble()
   member(1).process = undefined
   Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReadyCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
-  ).toMatchObject({ well })
+    await membersReadyCheck({ type: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
+  ).toMatchObject({ passed })
 })
 
 const [example = ''] = fenced(page('runbooks/manual/reference/ensembles.md'), 'yaml')

@@ -27,8 +27,8 @@ test('a handshake without a setting that the server has proves nothing', () => {
 })
 
 test.each([
-  [waited, { well: true }],
-  [refused, { well: false, saw: 'TLS from zk1 to zk3 fails: Received fatal alert: certificate_unknown' }],
+  [waited, { passed: true }],
+  [refused, { passed: false, observed: 'TLS from zk1 to zk3 fails: Received fatal alert: certificate_unknown' }],
 ])('a member that restarts must get through to every other: %s', async (toZk3, verdict) => {
   const { ctx, member, logIn } = fakeEnsemble()
   const handshakes = `handshake=zk2/3888 ${waited}\nhandshake=zk3/3888 ${toZk3}\n`

@@ -52,7 +52,7 @@ describe('check', () => {
     expect(await check('zookeeper-release', { version: '3.11.0' })).toMatchObject({
       healthy: false,
       severity: 'note',
-      saw: expect.stringMatching(/3\.11\.0 is untested.* old$/),
+      observed: expect.stringMatching(/3\.11\.0 is untested.* old$/),
       next: [expect.stringContaining('update dcosctl')],
     })
     expect(await check('zookeeper-release', { version: '3.10.0' })).toMatchObject({ healthy: true })
@@ -62,25 +62,25 @@ describe('check', () => {
     expect(await check('zookeeper-security', { version })).toMatchObject({
       healthy: false,
       severity: 'warning',
-      saw: expect.stringContaining('CVE-2026-79993'),
+      observed: expect.stringContaining('CVE-2026-79993'),
     })
   })
 
   test.each(['3.4.14', '3.8.7', '3.9.6', '3.10.0', '3.11.0'])('knows no critical fault of %s', async version => {
-    expect(await check('zookeeper-security', { version })).toMatchObject({ healthy: true, saw: version })
+    expect(await check('zookeeper-security', { version })).toMatchObject({ healthy: true, observed: version })
   })
 
   test('warns of a fault in the login between members only where they use it', async () => {
     expect(await check('zookeeper-security', { version: '3.4.14' }, 'quorum.auth.enableSasl=true')).toMatchObject({
       healthy: false,
-      saw: expect.stringContaining('CVE-2023-44981'),
+      observed: expect.stringContaining('CVE-2023-44981'),
     })
   })
 
   test("does not judge a distribution's package by its number, nor DC/OS' ZooKeeper", async () => {
     expect(await check('zookeeper-security', { version: '3.8.0', build: '11--1' })).toMatchObject({
       healthy: true,
-      saw: expect.stringContaining('of a distribution'),
+      observed: expect.stringContaining('of a distribution'),
     })
     expect(selectHealthChecks(undefined, true, false, undefined).map(({ id }) => id)).not.toContain(
       'zookeeper-security',

@@ -41,7 +41,7 @@ const strays = [
 test.each(strays)('one that %s is the cause, and is rebuilt', async (_, config, mode) => {
   const { causes, next } = await getEnsembleStatus((await withStray(config, mode)).ctx)
 
-  expect(causes).toMatchObject([{ id: 'zookeeper-standalone', says: expect.stringContaining('write to two trees') }])
+  expect(causes).toMatchObject([{ id: 'zookeeper-standalone', message: expect.stringContaining('write to two trees') }])
   expect(next.join()).toContain('restore --only zookeeper --node zk2')
   expect(next.join().includes('put the server lines back')).toBe(config !== withLines)
 })
@@ -70,14 +70,14 @@ test('a single server that is getting a second one is no stray', async () => {
   await logIn()
   const growing = { ...ctx, changingMembers: new Map(ctx.file.members?.slice(1).map(added => [added.name, added])) }
   const check = {
-    ask: 'server-can-stop',
+    type: 'server-can-stop',
     node: 'zk1',
     nodes: ['zk1', 'zk2'],
     lists: [],
     isOutageAccepted: true,
   } as const
 
-  expect(await serverCanStopCheck(check, growing, new AbortController().signal)).toMatchObject({ well: true })
+  expect(await serverCanStopCheck(check, growing, new AbortController().signal)).toMatchObject({ passed: true })
 })
 
 test('a leader that has just lost its followers only lacks a quorum', async () => {

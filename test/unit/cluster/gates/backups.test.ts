@@ -36,25 +36,29 @@ async function take(readBack: boolean): Promise<void> {
 }
 
 const at = (time: string) => vi.useFakeTimers({ toFake: ['Date'], now: new Date(time) })
-const ask = () => verdictOf(fakeContext({ store: createDirectoryStore(root) }), { ask: 'backup-fresh', atMost: 3600 })
+const ask = () => verdictOf(fakeContext({ store: createDirectoryStore(root) }), { type: 'backup-fresh', atMost: 3600 })
 
 describe('backup-fresh', () => {
   test('one that is young, decoded and read back is well', async () => {
     await take(true)
     at('2026-11-20T02:30:00Z')
 
-    expect(await ask()).toMatchObject({ well: true, saw: `${backup}, 1 objects` })
+    expect(await ask()).toMatchObject({ passed: true, observed: `${backup}, 1 objects` })
   })
 
   test('none is not well', async () => {
-    expect(await ask()).toMatchObject({ well: false, saw: 'no backup', remedy: 'take a backup:  dcosctl backup' })
+    expect(await ask()).toMatchObject({
+      passed: false,
+      observed: 'no backup',
+      suggestion: 'take a backup:  dcosctl backup',
+    })
   })
 
   test('one that is too old is named with its age', async () => {
     await take(true)
     at('2026-11-20T05:01:00Z')
 
-    expect(await ask()).toMatchObject({ well: false, saw: `${backup} is 3 h old` })
+    expect(await ask()).toMatchObject({ passed: false, observed: `${backup} is 3 h old` })
   })
 
   test('one that was never read back is not well', async () => {
@@ -62,8 +66,8 @@ describe('backup-fresh', () => {
     at('2026-11-20T02:30:00Z')
 
     expect(await ask()).toMatchObject({
-      well: false,
-      saw: `no backup that counts; ${backup}: it was never read back from the store`,
+      passed: false,
+      observed: `no backup that counts; ${backup}: it was never read back from the store`,
     })
   })
 
@@ -72,8 +76,8 @@ describe('backup-fresh', () => {
     await writeFile(join(root, 'orchard', backup, 'manifest.json'), '{"format": "dcosctl-backup"')
 
     expect(await ask()).toMatchObject({
-      well: false,
-      saw: expect.stringContaining(`no backup that counts; ${backup}: its manifest is damaged: `),
+      passed: false,
+      observed: expect.stringContaining(`no backup that counts; ${backup}: its manifest is damaged: `),
     })
   })
 
@@ -81,7 +85,7 @@ describe('backup-fresh', () => {
     await take(true)
     at('2026-11-19T02:00:00Z')
 
-    expect(await ask()).toMatchObject({ well: false, saw: expect.stringContaining('a clock was wrong') })
+    expect(await ask()).toMatchObject({ passed: false, observed: expect.stringContaining('a clock was wrong') })
   })
 })
 
@@ -89,18 +93,18 @@ describe('store-writable', () => {
   test('a directory that takes and gives back is well', async () => {
     const fake = fakeContext({ store: createDirectoryStore(root) })
 
-    expect(await verdictOf(fake, { ask: 'store-writable', store: root })).toMatchObject({
-      well: true,
-      saw: expect.stringContaining('wrote, read and deleted a test object'),
+    expect(await verdictOf(fake, { type: 'store-writable', store: root })).toMatchObject({
+      passed: true,
+      observed: expect.stringContaining('wrote, read and deleted a test object'),
     })
   })
 
   test('a directory that is not there is named', async () => {
     const fake = fakeContext({ store: createDirectoryStore(join(root, 'not-mounted')) })
 
-    const { well, saw } = await verdictOf(fake, { ask: 'store-writable', store: root })
+    const { passed, observed } = await verdictOf(fake, { type: 'store-writable', store: root })
 
-    expect(well).toBe(false)
-    expect(saw).toContain('not-mounted')
+    expect(passed).toBe(false)
+    expect(observed).toContain('not-mounted')
   })
 })

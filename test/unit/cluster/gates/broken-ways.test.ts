@@ -26,12 +26,12 @@ import { verdictOf } from './verdict.ts'
 const gates: readonly Check[] = [
   ...everyPart.stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'gate' ? [part.check] : [])),
   // These pass where a service is down.
-  { ask: 'service-answers', node: 'm1', service: 'zookeeper', answers: false },
-  { ask: 'service-answers', node: 'm1', service: 'marathon', answers: false },
+  { type: 'service-answers', node: 'm1', service: 'zookeeper', answers: false },
+  { type: 'service-answers', node: 'm1', service: 'marathon', answers: false },
 ]
 
 /** They ask no port, so they may pass while scripts still run. */
-const askedByScripts: readonly Check['ask'][] = [
+const askedByScripts: readonly Check['type'][] = [
   'masters-can-start',
   'services-can-start',
   'one-version',
@@ -142,18 +142,18 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
     'no gate passes, and no service is down: %s',
     async ([way, make]) => {
       const fake = clusterBehind(await make())
-      const asked = gates.filter(({ ask }) => way in toNodes || !askedByScripts.includes(ask))
+      const asked = gates.filter(({ type: ask }) => way in toNodes || !askedByScripts.includes(ask))
       const failureOf = (work: Promise<unknown>) => work.catch((error: unknown) => error)
 
       const [verdicts, status, masters, ...errors] = await Promise.all([
-        Promise.all(asked.map(async check => ({ ask: check.ask, ...(await verdictOf(fake, check)) }))),
+        Promise.all(asked.map(async check => ({ type: check.type, ...(await verdictOf(fake, check)) }))),
         getClusterStatus(fake.ctx),
         listMasters(fake.ctx),
         failureOf(fetchZookeeperState(fake.ctx, 'm1')),
         failureOf(readAdminRouterCertExpiry(fake.ctx, 'm1')),
       ])
 
-      expect(verdicts.filter(({ well, saw }) => well || aFact.test(saw))).toEqual([])
+      expect(verdicts.filter(({ passed, observed }) => passed || aFact.test(observed))).toEqual([])
       expect(JSON.stringify(status)).not.toMatch(/isDown|isSilent/)
       expect(masters.map(({ state }) => state)).toEqual(['unreachable', 'unreachable', 'unreachable'])
       expect(
@@ -180,10 +180,10 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
 
   test("ZooKeeper's files are not taken for its state while no server can be asked", async () => {
     const verdict = await verdictOf(clusterBehind(await hostsAt(strict.port)), {
-      ask: 'zookeeper-at-rest',
+      type: 'zookeeper-at-rest',
       masters: ['m1'],
     })
 
-    expect(verdict).toMatchObject({ well: false, unknown: true })
+    expect(verdict).toMatchObject({ passed: false, unknown: true })
   })
 })

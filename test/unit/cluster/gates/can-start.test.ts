@@ -15,13 +15,13 @@ function askAgent(change: Change, check: object = {}) {
     tasks: [{ id: 't1', slave_id: '68f22737-S0', state: 'TASK_RUNNING' }],
   })
   change(fake.node('a1').start, fake.node('a1'))
-  return verdictOf(fake, { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: false, ...check })
+  return verdictOf(fake, { type: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: false, ...check })
 }
 
 function askMaster(change: Change, check: object = {}) {
   const fake = fakeContext()
   change(fake.node('m2').start, fake.node('m2'))
-  return verdictOf(fake, { ask: 'masters-can-start', masters: ['m1', 'm2'], reinstalls: false, ...check })
+  return verdictOf(fake, { type: 'masters-can-start', masters: ['m1', 'm2'], reinstalls: false, ...check })
 }
 
 const all =
@@ -75,10 +75,10 @@ const logger = JSON.stringify({ libraries: [{ file: '/lib/logger.so', modules: [
 describe('an agent', () => {
   test('whose file was changed since its start is not taken down', async () => {
     expect(await askAgent(set('MESOS_ATTRIBUTES=rack:r2'))).toMatchObject({
-      well: false,
-      saw: 'dcos-mesos-slave on a1 would not start again: rack is r1 and would become r2',
-      wanted: 'nothing that keeps it from starting',
-      remedy: 'on a1, correct it:  sudo vi /var/lib/dcos/mesos-slave-common',
+      passed: false,
+      observed: 'dcos-mesos-slave on a1 would not start again: rack is r1 and would become r2',
+      expected: 'nothing that keeps it from starting',
+      suggestion: 'on a1, correct it:  sudo vi /var/lib/dcos/mesos-slave-common',
     })
   })
 
@@ -86,11 +86,11 @@ describe('an agent', () => {
     ['MESOS_RECOVER', true],
     ['OTHER MESOS_RECOVER=cleanup', true],
     ['MESOS_RECOVER=reconnect', false],
-  ])('with a wrong variable and UnsetEnvironment=%s', async (names, well) => {
+  ])('with a wrong variable and UnsetEnvironment=%s', async (names, passed) => {
     const unsets: Change = ({ sections }) =>
       sections.push(['systemd', 'Version=252\n'], ['unset', `UnsetEnvironment=${names}\nId=dcos-mesos-slave.service\n`])
 
-    expect(await askAgent(all(set('MESOS_RECOVER=cleanup'), unsets))).toMatchObject({ well })
+    expect(await askAgent(all(set('MESOS_RECOVER=cleanup'), unsets))).toMatchObject({ passed })
   })
 
   test.each<[string, FakeStart['sections']]>([
@@ -98,8 +98,8 @@ describe('an agent', () => {
     ['what it unsets', [['systemd', 'Version=235\n']]],
   ])('is not taken down if systemd does not tell %s', async (_, untold) => {
     expect(await askAgent(({ sections }) => sections.push(...untold))).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('systemd does not say how it starts the services'),
+      passed: false,
+      observed: expect.stringContaining('systemd does not say how it starts the services'),
     })
   })
 
@@ -108,9 +108,9 @@ describe('an agent', () => {
       EnvironmentFiles: [settingsFile, '/etc/agent.env'].map(path => `${path} (ignore_errors=yes)`),
     })
 
-    const { remedy } = await askAgent(all(files, file('/etc/agent.env', 'MESOS_RESOURCES=cpus:1;mem:1;disk:1')))
+    const { suggestion } = await askAgent(all(files, file('/etc/agent.env', 'MESOS_RESOURCES=cpus:1;mem:1;disk:1')))
 
-    expect(remedy).toBe('on a1, correct it:  sudo vi /etc/agent.env')
+    expect(suggestion).toBe('on a1, correct it:  sudo vi /etc/agent.env')
   })
 
   test.each<[string, Change]>([
@@ -202,16 +202,21 @@ describe('an agent', () => {
     ],
     ['the library libsvn.so.1 is missing', answer('ldd ', '\tlibsvn.so.1 => not found\n')],
   ])('is not taken down: %s', async (message, change) => {
-    expect(await askAgent(change)).toMatchObject({ well: false, saw: expect.stringContaining(message) })
+    expect(await askAgent(change)).toMatchObject({ passed: false, observed: expect.stringContaining(message) })
   })
 
   test('is not taken down if the leader could not connect to it again', async () => {
     const fake = fakeContext()
     fake.node('m1').start.answers.probePorts = { output: '/dev/tcp/127.0.0.21/5051: no answer' }
 
-    const { saw } = await verdictOf(fake, { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: false })
+    const { observed } = await verdictOf(fake, {
+      type: 'attributes-kept',
+      node: 'a1',
+      version: '2.1.1',
+      reinstalls: false,
+    })
 
-    expect(saw).toContain("m1 can't connect to port 5051 of a1: no answer")
+    expect(observed).toContain("m1 can't connect to port 5051 of a1: no answer")
   })
 
   test.each<[string, Change]>([
@@ -236,34 +241,34 @@ describe('an agent', () => {
     ['changed unit files that a restart does not read', unit({ NeedDaemonReload: 'yes' })],
     ['a port that could not be tried', answer('probePorts', 'sh: bash: not found')],
   ])('may restart with %s', async (_name, change) => {
-    expect(await askAgent(change)).toMatchObject({ well: true })
+    expect(await askAgent(change)).toMatchObject({ passed: true })
   })
 
   test('with many problems is told all that an override would accept', async () => {
     const files = Array.from({ length: 7 }, (_, index) => `/lib/module${index}.so`)
     const libraries = files.map((path, index) => ({ file: path, modules: [{ name: `module${index}` }] }))
 
-    const { saw } = await askAgent(modules(JSON.stringify({ libraries })))
+    const { observed } = await askAgent(modules(JSON.stringify({ libraries })))
 
-    expect(saw.match(/\/lib\/module\d\.so/g)).toEqual(files)
+    expect(observed.match(/\/lib\/module\d\.so/g)).toEqual(files)
   })
 
   test('has no password in its verdict', async () => {
-    const { saw } = await askAgent(set('MESOS_MASTER=zk://ann:hunter2@zk/mesos'))
+    const { observed } = await askAgent(set('MESOS_MASTER=zk://ann:hunter2@zk/mesos'))
 
-    expect(saw).toMatch(/: MESOS_MASTER must be zk:/)
-    expect(saw).not.toContain('hunter2')
+    expect(observed).toMatch(/: MESOS_MASTER must be zk:/)
+    expect(observed).not.toContain('hunter2')
   })
 
   test('that is down is not held back, and not called unchanged', async () => {
     expect(await askAgent((_start, node) => Object.assign(node, { flags: undefined }))).toMatchObject({
-      well: true,
-      saw: 'the agent on a1 is not running, so its next start was not checked',
+      passed: true,
+      observed: 'the agent on a1 is not running, so its next start was not checked',
     })
   })
 
   test('whose systemd says nothing is not taken for unchanged', async () => {
-    expect(await askAgent(unit({ Id: '' }))).toMatchObject({ well: false })
+    expect(await askAgent(unit({ Id: '' }))).toMatchObject({ passed: false })
   })
 })
 
@@ -273,8 +278,10 @@ describe('before an installation, an agent', () => {
     all(unit({ EnvironmentFiles: `${byHand} (ignore_errors=no)` }), file(byHand, line))
 
   test('loses what was set by hand below /opt/mesosphere', async () => {
-    expect(await askAgent(setByHand('MESOS_ATTRIBUTES=rack:r1'))).toMatchObject({ well: true })
-    expect((await askAgent(setByHand('MESOS_ATTRIBUTES=rack:r1'), { reinstalls: true })).saw).toContain('would be gone')
+    expect(await askAgent(setByHand('MESOS_ATTRIBUTES=rack:r1'))).toMatchObject({ passed: true })
+    expect((await askAgent(setByHand('MESOS_ATTRIBUTES=rack:r1'), { reinstalls: true })).observed).toContain(
+      'would be gone',
+    )
   })
 
   test('may get new attributes since DC/OS 1.11', async () => {
@@ -283,20 +290,22 @@ describe('before an installation, an agent', () => {
       ({ environment }) => delete environment.MESOS_RECONFIGURATION_POLICY,
     )
 
-    expect(await askAgent(added, { reinstalls: true })).toMatchObject({ well: true })
-    expect((await askAgent(added, { reinstalls: true, version: '1.10.11' })).saw).toContain('zone would be added')
+    expect(await askAgent(added, { reinstalls: true })).toMatchObject({ passed: true })
+    expect((await askAgent(added, { reinstalls: true, version: '1.10.11' })).observed).toContain('zone would be added')
   })
 
   test('needs systemd to have read its unit files', async () => {
-    expect((await askAgent(unit({ NeedDaemonReload: 'yes' }), { reinstalls: true })).remedy).toContain('daemon-reload')
+    expect((await askAgent(unit({ NeedDaemonReload: 'yes' }), { reinstalls: true })).suggestion).toContain(
+      'daemon-reload',
+    )
   })
 
   test('that is reinstalled may lack programs, but must keep its identity', async () => {
     const check = { reinstalls: true, onlyIdentity: true }
 
-    expect(await askAgent(answer('findProgramFault', 'is missing'), check)).toMatchObject({ well: true })
-    expect(await askAgent(set('MESOS_HOSTNAME=other'), check)).toMatchObject({ well: false })
-    expect((await askAgent(set('MESOS_GC_DELAY=soon'), check)).saw).toContain('MESOS_GC_DELAY')
+    expect(await askAgent(answer('findProgramFault', 'is missing'), check)).toMatchObject({ passed: true })
+    expect(await askAgent(set('MESOS_HOSTNAME=other'), check)).toMatchObject({ passed: false })
+    expect((await askAgent(set('MESOS_GC_DELAY=soon'), check)).observed).toContain('MESOS_GC_DELAY')
   })
 })
 
@@ -304,19 +313,19 @@ describe('a master', () => {
   test('that is reinstalled may lack programs, but not have wrong settings in a file that stays', async () => {
     const check = { reinstalls: true, onlyKeptSettings: true }
 
-    expect(await askMaster(answer('findProgramFault', 'is missing'), check)).toMatchObject({ well: true })
-    expect((await askMaster(set('MESOS_QUORUM=3'), check)).saw).toContain('MESOS_QUORUM is 3')
+    expect(await askMaster(answer('findProgramFault', 'is missing'), check)).toMatchObject({ passed: true })
+    expect((await askMaster(set('MESOS_QUORUM=3'), check)).observed).toContain('MESOS_QUORUM is 3')
   })
 
   test('that is reinstalled may have lost its units, which holds up any other step', async () => {
     const fake = fakeContext()
     const { host } = fake.node('m1')
     host.run = async () => ({ exit: 2, stdout: '', stderr: "cd: can't cd to /etc/systemd/system/dcos.target.wants" })
-    const check = { ask: 'masters-can-start', masters: ['m1'], reinstalls: true } as const
+    const check = { type: 'masters-can-start', masters: ['m1'], reinstalls: true } as const
 
-    expect(await verdictOf(fake, check)).toMatchObject({ well: false })
+    expect(await verdictOf(fake, check)).toMatchObject({ passed: false })
     expect(await verdictOf(fake, { ...check, onlyKeptSettings: true })).toMatchObject({
-      well: true,
+      passed: true,
       warning: expect.stringContaining("can't tell how it would start"),
     })
   })
@@ -344,17 +353,20 @@ describe('a master', () => {
     ['is now /srv/mesos, where there is no replicated log', set('MESOS_WORK_DIR=/srv/mesos')],
     ['replicated_log is damaged', file('/var/lib/dcos/mesos/master/replicated_log/CURRENT', 'MANIFEST-000002\n')],
   ])('is not taken down: %s', async (message, change) => {
-    const { well, saw } = await askMaster(change)
+    const { passed, observed } = await askMaster(change)
 
-    expect([well, saw]).toEqual([false, expect.stringMatching(/^dcos-mesos-master on m2 would not start again: /)])
-    expect(saw).toContain(message)
+    expect([passed, observed]).toEqual([
+      false,
+      expect.stringMatching(/^dcos-mesos-master on m2 would not start again: /),
+    ])
+    expect(observed).toContain(message)
   })
 
   test('may restart with its java and jars, and with a program that has overwritten its command line', async () => {
     const nginx = all(runs('nginx', 'nginx: master process /gone'), answer('/gone', 'is missing'))
 
-    expect(await askMaster(all(java, jar))).toMatchObject({ well: true })
-    expect(await askMaster(nginx)).toMatchObject({ well: true })
+    expect(await askMaster(all(java, jar))).toMatchObject({ passed: true })
+    expect(await askMaster(nginx)).toMatchObject({ passed: true })
   })
 
   const lacks = (program: string) => answer(`findProgramFault 'root' '${program}`, 'is missing')
@@ -376,11 +388,11 @@ describe('a master', () => {
     ['a temporary program', all(runs('probe', '/tmp/x/probe'), runsFrom('/tmp/x/probe (deleted)'), lacks('/tmp'))],
     ['a process of another user', all(runs('java', '/home/java'), runsFrom('/home/java', '99'), lacks('/home'))],
   ])('may restart with %s', async (_name, change) => {
-    expect(await askMaster(change)).toMatchObject({ well: true })
+    expect(await askMaster(change)).toMatchObject({ passed: true })
   })
 
   test('may restart with a sign before a number', async () => {
-    expect(await askMaster(set('MESOS_MAX_AGENT_PING_TIMEOUTS=+30'))).toMatchObject({ well: true })
+    expect(await askMaster(set('MESOS_MAX_AGENT_PING_TIMEOUTS=+30'))).toMatchObject({ passed: true })
   })
 
   test("root runs no command with variables that a service's user may have set", async () => {
@@ -403,7 +415,7 @@ describe('a master', () => {
 test('connections that could not be tried are a warning', async () => {
   expect(await askAgent(() => {})).not.toHaveProperty('warning')
   expect(await askAgent(answer('/5050', ''))).toMatchObject({
-    well: true,
+    passed: true,
     warning: 'new connections between a1 and m1 could not be tried',
   })
 })
@@ -491,8 +503,8 @@ describe('what has not changed since the start', () => {
     ['TLS files that it did without', started({ LIBPROCESS_SSL_ENABLED: 'true', LIBPROCESS_SSL_CA_FILE: '/none' })],
     ['a wrapper with a missing script', unit({ ExecStart: showCommand('/usr/bin/nice -n 1 /opt/site/start.sh') })],
   ])('is no problem, and is one after a change: %s', async (_name, shape) => {
-    expect(await askAgent(all(shape, hasReadItsFile, untouched))).toMatchObject({ well: true })
-    expect(await askAgent(all(shape, hasReadItsFile, touched))).toMatchObject({ well: false })
+    expect(await askAgent(all(shape, hasReadItsFile, untouched))).toMatchObject({ passed: true })
+    expect(await askAgent(all(shape, hasReadItsFile, touched))).toMatchObject({ passed: false })
   })
 
   test.each<[string, Change]>([
@@ -534,13 +546,13 @@ describe('what has not changed since the start', () => {
       ),
     ],
   ])('is no problem: %s', async (_name, shape) => {
-    expect(await askAgent(shape)).toMatchObject({ well: true })
+    expect(await askAgent(shape)).toMatchObject({ passed: true })
   })
 
   test('a master may keep the address and the port that it advertises', async () => {
     const advertises = started({ MESOS_ADVERTISE_IP: '127.0.0.99', MESOS_ADVERTISE_PORT: '15050' })
 
-    expect(await askMaster(advertises)).toMatchObject({ well: true })
+    expect(await askMaster(advertises)).toMatchObject({ passed: true })
   })
 
   test.each<[string, Change, object]>([
@@ -553,7 +565,7 @@ describe('what has not changed since the start', () => {
     ['a drop-in that systemd has read after the start', all(dropIn, attributesByScript), {}],
     ['a start script that an installation replaces', attributesByScript, { reinstalls: true }],
   ])('does not hide %s', async (_name, shape, check) => {
-    expect(await askAgent(all(shape, hasReadItsFile, untouched), check)).toMatchObject({ well: false })
+    expect(await askAgent(all(shape, hasReadItsFile, untouched), check)).toMatchObject({ passed: false })
   })
 })
 
@@ -572,7 +584,7 @@ describe('before a restore', () => {
     const fake = fakeContext()
     change(fake.node('m2').start, fake.node('m2'))
     prepare?.(fake)
-    return verdictOf(fake, { ask: 'services-can-start', what, masters: ['m1', 'm2', 'm3'] })
+    return verdictOf(fake, { type: 'services-can-start', what, masters: ['m1', 'm2', 'm3'] })
   }
 
   test.each<[RestoredDataKind, string, Change]>([
@@ -582,18 +594,21 @@ describe('before a restore', () => {
     ['replicated-log', 'dcos-mesos-master', badFlag],
     ['etcd', 'dcos-etcd', otherUnit('dcos-etcd')],
   ])('of %s, nothing is stopped if %s would not start again', async (what, unitName, change) => {
-    expect(await ask(what, change)).toMatchObject({ well: false, saw: expect.stringContaining(`${unitName} on m2`) })
+    expect(await ask(what, change)).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining(`${unitName} on m2`),
+    })
   })
 
   test('a service that it does not restart is no obstacle', async () => {
-    expect(await ask('zookeeper', otherUnit('dcos-etcd'))).toMatchObject({ well: true })
-    expect(await ask('replicated-log', otherUnit('dcos-exhibitor'))).toMatchObject({ well: true })
-    expect(await ask('etcd', badFlag)).toMatchObject({ well: true })
+    expect(await ask('zookeeper', otherUnit('dcos-etcd'))).toMatchObject({ passed: true })
+    expect(await ask('replicated-log', otherUnit('dcos-exhibitor'))).toMatchObject({ passed: true })
+    expect(await ask('etcd', badFlag)).toMatchObject({ passed: true })
   })
 
   test('an emergency does not wait for what is down, or for what it repairs', async () => {
     const damagedLog = file('/var/lib/dcos/mesos/master/replicated_log/CURRENT', 'MANIFEST-000009\n')
-    const notChecked = { well: true, warning: expect.stringContaining('not checked on m2') }
+    const notChecked = { passed: true, warning: expect.stringContaining('not checked on m2') }
 
     expect(
       await ask('zookeeper', badFlag, ({ node }) => Object.assign(node('m2'), { zookeeper: 'not-serving' })),
@@ -601,8 +616,8 @@ describe('before a restore', () => {
     expect(await ask('replicated-log', badFlag, ({ node }) => Object.assign(node('m2'), { units: [] }))).toMatchObject(
       notChecked,
     )
-    expect(await ask('zookeeper', otherUnit('dcos-marathon'), noLeader)).toMatchObject({ well: true })
-    expect(await ask('zookeeper', damagedLog)).toMatchObject({ well: false })
-    expect(await ask('replicated-log', damagedLog)).toMatchObject({ well: true })
+    expect(await ask('zookeeper', otherUnit('dcos-marathon'), noLeader)).toMatchObject({ passed: true })
+    expect(await ask('zookeeper', damagedLog)).toMatchObject({ passed: false })
+    expect(await ask('replicated-log', damagedLog)).toMatchObject({ passed: true })
   })
 })

@@ -30,14 +30,14 @@ test.each([
   [['leader', 'leader'], false, '2 leaders'],
   [['follower', 'no quorum'], false, 'is not in the quorum'],
   [['read-only'], false, 'is not in the quorum'],
-])('%j: healthy is %s, because %s', async (modes, well, saw) => {
+])('%j: healthy is %s, because %s', async (modes, passed, observed) => {
   const cluster = { name: 'zk', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect: await listen(modes) })
-  const check = { ask: 'zookeeper-quorum', masters: file.masters.map(({ name }) => name) } as const
+  const check = { type: 'zookeeper-quorum', masters: file.masters.map(({ name }) => name) } as const
 
   const verdict = await zookeeperQuorumCheck(check, createClusterContext(file, {}), new AbortController().signal)
 
-  expect(verdict).toMatchObject({ well, saw: expect.stringContaining(saw) })
+  expect(verdict).toMatchObject({ passed, observed: expect.stringContaining(observed) })
 })
 
 test.each([[['standalone', 'follower']], [['leader', 'leader']]])(

@@ -25,75 +25,75 @@ const subtree: SubtreeRestore = {
 /** These differ from the samples, so that they fit the fake cluster. */
 const every: typeof sampleChecks = {
   ...sampleChecks,
-  'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
-  'host-changes': { ask: 'host-changes', node: 'a1', before: {} },
-  'may-go-down': { ask: 'may-go-down', node: 'a1', id: '68f22737-S0', endsAll: true },
-  'can-drain': { ask: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
-  'tasks-return': { ask: 'tasks-return', node: 'a1' },
+  'docker-supported': { type: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
+  'host-changes': { type: 'host-changes', node: 'a1', before: {} },
+  'may-go-down': { type: 'may-go-down', node: 'a1', id: '68f22737-S0', endsAll: true },
+  'can-drain': { type: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
+  'tasks-return': { type: 'tasks-return', node: 'a1' },
   'machine-registered': {
-    ask: 'machine-registered',
+    type: 'machine-registered',
     node: 'a1',
     id: '68f22737-S0',
     before: { cpus: 4, mem: 2048, disk: 4096, reserved: [] },
   },
-  'kafka-in-sync': { ask: 'kafka-in-sync', roots: ['/'] },
-  'all-serving': { ask: 'all-serving', masters },
-  'one-mesos-leader': { ask: 'one-mesos-leader', masters },
-  'registrar-recovered': { ask: 'registrar-recovered', masters },
-  'zookeeper-quorum': { ask: 'zookeeper-quorum', masters },
-  'members-serve': { ask: 'members-serve', members: masters, version: '3.4.14' },
-  'members-can-upgrade': { ask: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'm1' }] },
-  'members-can-start': { ask: 'members-can-start', members: [{ node: 'm1' }] },
-  'member-has-settings': { ask: 'member-has-settings', node: 'm1', changes: [] },
-  'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
-  'apps-settled': { ask: 'apps-settled', apps: ['/web'], pods: [] },
-  'gets-traffic': { ask: 'gets-traffic', app: '/web', instances: 1, drained: null, balancers: ['/marathon-lb'] },
-  'operator-agrees': { ask: 'operator-agrees', app: '/web', canary: '/web-next', instances: 1, of: 3 },
-  'agents-registered': { ask: 'agents-registered', wanted: 'all-known' },
-  'one-version': { ask: 'one-version', nodes: masters },
-  'others-are-well': { ask: 'others-are-well', node: 'm1', others: ['m2', 'm3'] },
-  'masters-can-lead': { ask: 'masters-can-lead', masters },
-  'node-is-well': { ask: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' },
-  'attributes-kept': { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: true },
-  'masters-can-start': { ask: 'masters-can-start', masters, reinstalls: true },
-  'services-can-start': { ask: 'services-can-start', what: 'zookeeper', masters },
+  'kafka-in-sync': { type: 'kafka-in-sync', roots: ['/'] },
+  'all-serving': { type: 'all-serving', masters },
+  'one-mesos-leader': { type: 'one-mesos-leader', masters },
+  'registrar-recovered': { type: 'registrar-recovered', masters },
+  'zookeeper-quorum': { type: 'zookeeper-quorum', masters },
+  'members-serve': { type: 'members-serve', members: masters, version: '3.4.14' },
+  'members-can-upgrade': { type: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'm1' }] },
+  'members-can-start': { type: 'members-can-start', members: [{ node: 'm1' }] },
+  'member-has-settings': { type: 'member-has-settings', node: 'm1', changes: [] },
+  'zookeeper-at-rest': { type: 'zookeeper-at-rest', masters },
+  'apps-settled': { type: 'apps-settled', apps: ['/web'], pods: [] },
+  'gets-traffic': { type: 'gets-traffic', app: '/web', instances: 1, drained: null, balancers: ['/marathon-lb'] },
+  'operator-agrees': { type: 'operator-agrees', app: '/web', canary: '/web-next', instances: 1, of: 3 },
+  'agents-registered': { type: 'agents-registered', expected: 'all-known' },
+  'one-version': { type: 'one-version', nodes: masters },
+  'others-are-well': { type: 'others-are-well', node: 'm1', others: ['m2', 'm3'] },
+  'masters-can-lead': { type: 'masters-can-lead', masters },
+  'node-is-well': { type: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' },
+  'attributes-kept': { type: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: true },
+  'masters-can-start': { type: 'masters-can-start', masters, reinstalls: true },
+  'services-can-start': { type: 'services-can-start', what: 'zookeeper', masters },
   'tasks-kept': {
-    ask: 'tasks-kept',
+    type: 'tasks-kept',
 
     agents: [{ node: 'a1', id: '68f22737-S0', running: [], accepted: [] }],
     acceptedFrameworks: [],
   },
-  'agent-standing': { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'active' },
-  'hosts-ready': { ask: 'hosts-ready', masters },
-  'script-reachable': { ask: 'script-reachable', nodes: masters, script },
-  'store-writable': { ask: 'store-writable', store: '/nowhere' },
-  'backup-fresh': { ask: 'backup-fresh', atMost: 60 },
-  'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
+  'agent-standing': { type: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'active' },
+  'hosts-ready': { type: 'hosts-ready', masters },
+  'script-reachable': { type: 'script-reachable', nodes: masters, script },
+  'store-writable': { type: 'store-writable', store: '/nowhere' },
+  'backup-fresh': { type: 'backup-fresh', atMost: 60 },
+  'subtree-as-backup': { type: 'subtree-as-backup', ...subtree },
   'applications-stopped': {
-    ask: 'applications-stopped',
+    type: 'applications-stopped',
     applications: [{ id: 'kafka', name: 'Kafka', roots: ['/'], mayBeUnreadable: false, startCounters: [] }],
   },
-  'as-before': { ask: 'as-before', baseline },
+  'as-before': { type: 'as-before', baseline },
   'restored-data-serves': {
-    ask: 'restored-data-serves',
+    type: 'restored-data-serves',
     what: 'replicated-log',
     masters,
     image: 'ab'.repeat(32),
     sample: [],
   },
-  'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1000 },
-  'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2', 'm3'] },
-  'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
-  'marathon-connected': { ask: 'marathon-connected', masters },
-  'etcd-restored': { ask: 'etcd-restored', masters },
-  'iam-restored': { ask: 'iam-restored', node: 'm1', source: subtree.source },
-  'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id: '68f22737-S0' }] },
+  'ready-for-swap': { type: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1000 },
+  'others-can-fill': { type: 'others-can-fill', node: 'm1', others: ['m2', 'm3'] },
+  'member-is-filled': { type: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
+  'marathon-connected': { type: 'marathon-connected', masters },
+  'etcd-restored': { type: 'etcd-restored', masters },
+  'iam-restored': { type: 'iam-restored', node: 'm1', source: subtree.source },
+  'agents-returned': { type: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id: '68f22737-S0' }] },
 }
 const checks = Object.values(every)
-const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
+const ofNoNode: readonly Check['type'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
 
 test('there is a sample of every check', () => {
-  expect(checks.map(({ ask }) => ask).toSorted()).toEqual(Object.keys(gateChecks).toSorted())
+  expect(checks.map(({ type: ask }) => ask).toSorted()).toEqual(Object.keys(gateChecks).toSorted())
 })
 
 const allNodes = (fake: FakeContext, change: (node: ReturnType<FakeContext['node']>) => void) => {
@@ -101,25 +101,25 @@ const allNodes = (fake: FakeContext, change: (node: ReturnType<FakeContext['node
 }
 
 /** Asked only while no quorum serves. */
-const ofNoQuorum: Check['ask'] = 'zookeeper-at-rest'
+const ofNoQuorum: Check['type'] = 'zookeeper-at-rest'
 /** What a fake node does not have: data that was swapped, or a server without DC/OS (test/unit/cluster/ensemble). */
-const ofRealNodes: readonly Check['ask'][] = ['restored-data-serves', 'ready-for-swap', 'members-ready']
+const ofRealNodes: readonly Check['type'][] = ['restored-data-serves', 'ready-for-swap', 'members-ready']
 /** test/unit/operations/frameworks/upgrade.test.ts */
-const ofScheduler: Check['ask'] = 'plans-complete'
+const ofScheduler: Check['type'] = 'plans-complete'
 /** test/unit/operations/apps/side-by-side */
-const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees']
+const ofTwoVersions: readonly Check['type'][] = ['gets-traffic', 'operator-agrees']
 /** test/unit/operations/restore/databases */
-const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'calico-network', 'iam-answers', 'iam-restored']
+const ofDatabases: readonly Check['type'][] = ['etcd-restored', 'calico-network', 'iam-answers', 'iam-restored']
 /** test/unit/operations/recover */
-const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered', 'old-masters-silent']
+const ofRecovery: readonly Check['type'][] = ['marathon-knows-tasks', 'marathon-recovered', 'old-masters-silent']
 /** test/unit/operations/restore/volumes */
-const ofRestoredApps: Check['ask'] = 'apps-restarted'
+const ofRestoredApps: Check['type'] = 'apps-restarted'
 /** test/unit/operations/restore/schedulers */
-const ofSchedulers: readonly Check['ask'][] = ['schedulers-stopped', 'metronome-answers']
+const ofSchedulers: readonly Check['type'][] = ['schedulers-stopped', 'metronome-answers']
 /** test/unit/operations/restore/applications */
-const ofApplications: Check['ask'] = 'applications-stopped'
+const ofApplications: Check['type'] = 'applications-stopped'
 /** test/unit/operations/members */
-const ofMembers: readonly Check['ask'][] = [
+const ofMembers: readonly Check['type'][] = [
   'members-can-start',
   'same-server',
   'keeps-release',
@@ -141,9 +141,9 @@ const ofMembers: readonly Check['ask'][] = [
   'version-reads-data',
 ]
 /** test/e2e/ensemble/ensemble-maintain.test.ts */
-const ofKafka: Check['ask'] = 'kafka-in-sync'
+const ofKafka: Check['type'] = 'kafka-in-sync'
 /** test/unit/runs/check-hook.test.ts */
-const ofHook: Check['ask'] = 'hook-passes'
+const ofHook: Check['type'] = 'hook-passes'
 const testedElsewhere = [
   ofHook,
   ofKafka,
@@ -160,18 +160,18 @@ const testedElsewhere = [
   ofSchedulers,
 ].flat()
 
-test.each(checks.filter(({ ask }) => !testedElsewhere.includes(ask)))(
+test.each(checks.filter(({ type: ask }) => !testedElsewhere.includes(ask)))(
   '$ask is well on a cluster that is well',
   async check => {
-    expect(await verdictOf(fakeContext(), check)).toMatchObject({ well: true })
+    expect(await verdictOf(fakeContext(), check)).toMatchObject({ passed: true })
   },
 )
 
 test('a backup from the disks is not well on a cluster that is well', async () => {
   expect(await verdictOf(fakeContext(), every['zookeeper-at-rest'])).toMatchObject({
-    well: false,
-    saw: 'ZooKeeper has a quorum again',
-    remedy: 'take a normal backup:  dcosctl backup',
+    passed: false,
+    observed: 'ZooKeeper has a quorum again',
+    suggestion: 'take a normal backup:  dcosctl backup',
   })
 })
 
@@ -181,11 +181,11 @@ test.each(checks)('$ask is not well when no node can be reached', async check =>
     node.reachable = false
   })
 
-  const { well, saw, wanted } = await verdictOf(fake, check)
+  const { passed, observed, expected } = await verdictOf(fake, check)
 
-  expect(well).toBe(false)
-  expect(saw).not.toBe('')
-  expect(wanted).not.toBe('')
+  expect(passed).toBe(false)
+  expect(observed).not.toBe('')
+  expect(expected).not.toBe('')
 })
 
 const askedOverHttp = [
@@ -211,15 +211,15 @@ const answers: readonly (readonly [HttpFault, RegExp])[] = [
 ]
 
 for (const check of askedOverHttp) {
-  test.each(answers)(`${check.ask} names what came instead: %s`, async (fault, said) => {
+  test.each(answers)(`${check.type} names what came instead: %s`, async (fault, said) => {
     const fake = fakeContext()
     allNodes(fake, ({ faults }) => {
       Object.assign(faults, { mesos: fault, marathon: fault, exhibitor: fault })
     })
 
-    const { well, saw } = await verdictOf(fake, check)
+    const { passed, observed } = await verdictOf(fake, check)
 
-    expect(well).toBe(false)
-    expect(saw).toMatch(said)
+    expect(passed).toBe(false)
+    expect(observed).toMatch(said)
   })
 }

@@ -8,17 +8,17 @@ afterEach(() => void vi.restoreAllMocks())
 
 const askAfter = (error: Error) => {
   vi.spyOn(server, 'fetchZookeeperState').mockRejectedValue(error)
-  return verdictOf(fakeContext(), { ask: 'files-complete', members: ['m1'] })
+  return verdictOf(fakeContext(), { type: 'files-complete', members: ['m1'] })
 }
 
 test('a server that is down has no tree to lose', async () => {
   const verdict = await askAfter(new server.ZookeeperDownError('m1', { what: 'it is starting' }))
 
-  expect(verdict).toEqual({ well: true, saw: 'm1 does not serve', wanted: expect.any(String) })
+  expect(verdict).toEqual({ passed: true, observed: 'm1 does not serve', expected: expect.any(String) })
 })
 
 test('one that may serve, but refuses the question, is a warning', async () => {
   const verdict = await askAfter(new server.ZookeeperUnaskableError('m1', { what: 'it refuses the certificate' }))
 
-  expect(verdict).toMatchObject({ well: true, warning: expect.stringContaining('it refuses the certificate') })
+  expect(verdict).toMatchObject({ passed: true, warning: expect.stringContaining('it refuses the certificate') })
 })

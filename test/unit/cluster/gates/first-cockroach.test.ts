@@ -18,9 +18,9 @@ function upgradeMasters(count: number, { masters = 3, from = '1.12.5' } = {}): F
 }
 
 const isWell = async (fake: FakeContext, node: string) =>
-  (await verdictOf(fake, { ask: 'node-is-well', node, role: 'master', version })).well
+  (await verdictOf(fake, { type: 'node-is-well', node, role: 'master', version })).passed
 const haveDatabases = async (fake: FakeContext, masters = fake.masters) =>
-  (await verdictOf(fake, { ask: 'databases-healthy', masters })).well
+  (await verdictOf(fake, { type: 'databases-healthy', masters })).passed
 
 test.each([
   { masters: 3, from: '1.12.5' },
@@ -31,7 +31,7 @@ test.each([
     const allButNext = fake.masters.toSpliced(count, 1)
 
     expect(await isWell(fake, `m${count}`)).toBe(true)
-    expect(await verdictOf(fake, { ask: 'node-checks', masters: fake.masters })).toMatchObject({ well: true })
+    expect(await verdictOf(fake, { type: 'node-checks', masters: fake.masters })).toMatchObject({ passed: true })
     expect([await haveDatabases(fake), await haveDatabases(fake, allButNext)]).toEqual([true, true])
   }
 })

@@ -6,7 +6,7 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 const masters = ['m1', 'm2', 'm3']
-const remedy = 'restore the logs of all masters:  dcosctl restore latest --only replicated-log'
+const suggestion = 'restore the logs of all masters:  dcosctl restore latest --only replicated-log'
 
 function twoLogsLost() {
   const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
@@ -17,26 +17,26 @@ function twoLogsLost() {
 }
 
 test('two lost logs of three are named with the way to restore them', async () => {
-  expect(await verdictOf(twoLogsLost(), { ask: 'registrar-recovered', masters })).toMatchObject({
-    well: false,
-    saw: 'm1 and m3 have no replicated log to recover from (registrar/log/recovered = 0)',
-    remedy,
+  expect(await verdictOf(twoLogsLost(), { type: 'registrar-recovered', masters })).toMatchObject({
+    passed: false,
+    observed: 'm1 and m3 have no replicated log to recover from (registrar/log/recovered = 0)',
+    suggestion,
   })
 })
 
 test('the gate after the upgrade of one master names both, too', async () => {
-  expect(await verdictOf(twoLogsLost(), { ask: 'registrar-recovered', masters: ['m1'] })).toMatchObject({
-    well: false,
-    saw: expect.stringContaining('m1 and m3 have no replicated log'),
-    remedy,
+  expect(await verdictOf(twoLogsLost(), { type: 'registrar-recovered', masters: ['m1'] })).toMatchObject({
+    passed: false,
+    observed: expect.stringContaining('m1 and m3 have no replicated log'),
+    suggestion,
   })
 })
 
 test('the gate before the upgrade of the next master names the same cure', async () => {
-  expect(await verdictOf(twoLogsLost(), { ask: 'others-are-well', node: 'm2', others: ['m1', 'm3'] })).toMatchObject({
-    well: false,
-    saw: expect.stringContaining('m1 and m3 have no replicated log'),
-    remedy,
+  expect(await verdictOf(twoLogsLost(), { type: 'others-are-well', node: 'm2', others: ['m1', 'm3'] })).toMatchObject({
+    passed: false,
+    observed: expect.stringContaining('m1 and m3 have no replicated log'),
+    suggestion,
   })
 })
 
@@ -59,9 +59,9 @@ test('a master that is down may still have its log: nothing has to be restored y
   const fake = twoLogsLost()
   fake.node('m1').reachable = false
 
-  const { saw, remedy: advice } = await verdictOf(fake, { ask: 'registrar-recovered', masters })
+  const { observed, suggestion: advice } = await verdictOf(fake, { type: 'registrar-recovered', masters })
 
-  expect(saw).toContain('m3 has not recovered')
+  expect(observed).toContain('m3 has not recovered')
   expect(advice).not.toContain('restore')
 })
 
@@ -69,9 +69,9 @@ test('masters that have just started get the time to recover', async () => {
   const fake = twoLogsLost()
   for (const name of masters) fake.node(name).uptime = 5
 
-  expect(await verdictOf(fake, { ask: 'registrar-recovered', masters })).toMatchObject({
-    saw: expect.stringContaining('m1 has not recovered'),
-    remedy: expect.not.stringContaining('restore'),
+  expect(await verdictOf(fake, { type: 'registrar-recovered', masters })).toMatchObject({
+    observed: expect.stringContaining('m1 has not recovered'),
+    suggestion: expect.not.stringContaining('restore'),
   })
 })
 
@@ -79,9 +79,9 @@ test('a leader that has lost the other masters is not healthy, though it still a
   const fake = fakeContext()
   fake.node('m1').logMembers = 1
 
-  expect(await verdictOf(fake, { ask: 'one-mesos-leader', masters })).toMatchObject({
-    well: false,
-    saw: 'm1 leads, but reaches only 1 of 3 replicated logs: it will stop soon',
+  expect(await verdictOf(fake, { type: 'one-mesos-leader', masters })).toMatchObject({
+    passed: false,
+    observed: 'm1 leads, but reaches only 1 of 3 replicated logs: it will stop soon',
   })
 })
 
@@ -89,5 +89,5 @@ test('a leader with one other master has a majority', async () => {
   const fake = fakeContext()
   fake.node('m1').logMembers = 2
 
-  expect(await verdictOf(fake, { ask: 'one-mesos-leader', masters })).toMatchObject({ well: true })
+  expect(await verdictOf(fake, { type: 'one-mesos-leader', masters })).toMatchObject({ passed: true })
 })

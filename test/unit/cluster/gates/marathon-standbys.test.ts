@@ -10,16 +10,16 @@ import { verdictOf } from './verdict.ts'
 function cluster() {
   const fake = fakeContext()
   fake.marathon.leader = fake.node('m1').address
-  return { fake, askGate: () => verdictOf(fake, { ask: 'marathon-connected', masters: fake.masters }) }
+  return { fake, askGate: () => verdictOf(fake, { type: 'marathon-connected', masters: fake.masters }) }
 }
 
 test.each(['closed', '503'] as const)('a leader that is %s is blamed alone', async fault => {
   const { fake, askGate } = cluster()
   fake.node('m1').faults.marathon = fault
 
-  const { well, saw } = await askGate()
+  const { passed, observed } = await askGate()
 
-  expect([well, saw.match(/m\d/g)?.every(name => name === 'm1')], saw).toEqual([false, true])
+  expect([passed, observed.match(/m\d/g)?.every(name => name === 'm1')], observed).toEqual([false, true])
 })
 
 test('a standby answers while its leader hangs', async () => {
@@ -37,7 +37,7 @@ test('without a leader, that is the problem', async () => {
   fake.marathon.leader = undefined
 
   expect(await pingMarathonOnNode(fake.ctx, 'm2')).toBe(true)
-  expect(await askGate()).toMatchObject({ well: false, saw: expect.stringMatching(/^no Marathon /) })
+  expect(await askGate()).toMatchObject({ passed: false, observed: expect.stringMatching(/^no Marathon /) })
 })
 
 test.each([
@@ -54,7 +54,7 @@ test('a standby that hangs itself is blamed', async () => {
   const { fake, askGate } = cluster()
   fake.node('m2').host.http = () => Promise.reject(new NodeTimeoutError('m2', { what: 'm2 did not answer' }))
 
-  expect(await askGate()).toMatchObject({ well: false, saw: expect.stringContaining('m2 did not answer') })
+  expect(await askGate()).toMatchObject({ passed: false, observed: expect.stringContaining('m2 did not answer') })
 })
 
 test('a healthy standby gets no request that it would log as an error', async () => {

@@ -6,11 +6,11 @@ import { verdictOf } from './verdict.ts'
 describe('one-version', () => {
   const nodes = ['m1', 'm2', 'm3', 'a1']
   const ask = (fake: FakeContext, version?: string) =>
-    verdictOf(fake, { ask: 'one-version', nodes, ...(version === undefined ? {} : { version }) })
+    verdictOf(fake, { type: 'one-version', nodes, ...(version === undefined ? {} : { version }) })
 
   test('one version on all nodes is well', async () => {
-    const wanted = 'one version on all nodes'
-    expect(await ask(fakeContext())).toEqual({ well: true, saw: '2.1.1 on 4 of 4 nodes', wanted })
+    const expected = 'one version on all nodes'
+    expect(await ask(fakeContext())).toEqual({ passed: true, observed: '2.1.1 on 4 of 4 nodes', expected })
   })
 
   test('two versions are named with their nodes', async () => {
@@ -18,17 +18,17 @@ describe('one-version', () => {
     fake.node('m2').version = '2.2.1'
 
     expect(await ask(fake)).toMatchObject({
-      well: false,
-      saw: expect.stringMatching(/2\.1\.1 on (m1|m3|a1).*2\.2\.1 on m2|2\.2\.1 on m2; 2\.1\.1 on/),
-      remedy: expect.stringContaining('dcosctl upgrade'),
+      passed: false,
+      observed: expect.stringMatching(/2\.1\.1 on (m1|m3|a1).*2\.2\.1 on m2|2\.2\.1 on m2; 2\.1\.1 on/),
+      suggestion: expect.stringContaining('dcosctl upgrade'),
     })
   })
 
   test('one version that is not the wanted one is not well', async () => {
     expect(await ask(fakeContext(), '2.2.1')).toMatchObject({
-      well: false,
-      saw: '2.1.1 on a1, m1 to m3',
-      wanted: '2.2.1',
+      passed: false,
+      observed: '2.1.1 on a1, m1 to m3',
+      expected: '2.2.1',
     })
   })
 
@@ -37,9 +37,9 @@ describe('one-version', () => {
     fake.node('a1').swap = swap
 
     expect(await ask(fake)).toMatchObject({
-      well: false,
-      saw: `a1 has an interrupted package installation (${swap})`,
-      remedy: expect.stringContaining('dcosctl run resume'),
+      passed: false,
+      observed: `a1 has an interrupted package installation (${swap})`,
+      suggestion: expect.stringContaining('dcosctl run resume'),
     })
   })
 
@@ -48,35 +48,35 @@ describe('one-version', () => {
     fake.node('m3').version = undefined
     fake.node('m1').reachable = false
 
-    const { saw } = await ask(fake)
+    const { observed } = await ask(fake)
 
-    expect(saw).toContain('m3 has no readable /opt/mesosphere/etc/dcos-version.json')
-    expect(saw).toContain("m1 can't be checked: m1 can't be reached")
+    expect(observed).toContain('m3 has no readable /opt/mesosphere/etc/dcos-version.json')
+    expect(observed).toContain("m1 can't be checked: m1 can't be reached")
   })
 })
 
 describe('node-is-well', () => {
   const ask = (fake: FakeContext) =>
-    verdictOf(fake, { ask: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' })
-  const saw = async (change: (node: ReturnType<FakeContext['node']>) => void) => {
+    verdictOf(fake, { type: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' })
+  const observed = async (change: (node: ReturnType<FakeContext['node']>) => void) => {
     const fake = fakeContext()
     change(fake.node('m1'))
     const verdict = await ask(fake)
-    return verdict.well ? 'well' : verdict.saw
+    return verdict.passed ? 'well' : verdict.observed
   }
 
   test('version, units and checks as they should be are well', async () => {
-    const wanted = "DC/OS 2.1.1, services running, DC/OS' own checks passing"
-    expect(await ask(fakeContext())).toEqual({ well: true, saw: 'DC/OS 2.1.1, checks pass', wanted })
+    const expected = "DC/OS 2.1.1, services running, DC/OS' own checks passing"
+    expect(await ask(fakeContext())).toEqual({ passed: true, observed: 'DC/OS 2.1.1, checks pass', expected })
   })
 
   test('another version, no version, a cut-off swap and a unit that is down are each said', async () => {
-    expect(await saw(node => Object.assign(node, { version: '2.0.0' }))).toBe('it runs 2.0.0')
-    expect(await saw(node => Object.assign(node, { version: undefined }))).toBe('it runs an unknown version')
-    expect(await saw(node => Object.assign(node, { swap: 'install_progress' }))).toBe(
+    expect(await observed(node => Object.assign(node, { version: '2.0.0' }))).toBe('it runs 2.0.0')
+    expect(await observed(node => Object.assign(node, { version: undefined }))).toBe('it runs an unknown version')
+    expect(await observed(node => Object.assign(node, { swap: 'install_progress' }))).toBe(
       'a package installation was interrupted (install_progress)',
     )
-    expect(await saw(node => Object.assign(node, { units: ['dcos-mesos-slave'] }))).toBe(
+    expect(await observed(node => Object.assign(node, { units: ['dcos-mesos-slave'] }))).toBe(
       'dcos-mesos-master is not running',
     )
   })
@@ -85,13 +85,13 @@ describe('node-is-well', () => {
     const fake = fakeContext()
     Object.assign(fake.node('a1'), { units: ['dcos-mesos-slave-public'] })
 
-    expect(await verdictOf(fake, { ask: 'node-is-well', node: 'a1', role: 'agent', version: '2.1.1' })).toMatchObject({
-      well: true,
+    expect(await verdictOf(fake, { type: 'node-is-well', node: 'a1', role: 'agent', version: '2.1.1' })).toMatchObject({
+      passed: true,
     })
   })
 
   const poststart = (text: string) =>
-    saw(node => {
+    observed(node => {
       node.checks = { ...node.checks, 'node-poststart': text }
     })
 
@@ -122,7 +122,7 @@ describe('node-is-well', () => {
 
   test('a cluster check that fails is not well, too', async () => {
     expect(
-      await saw(node => {
+      await observed(node => {
         node.checks = { ...node.checks, cluster: '{"status":1,"checks":{"mine":{"status":1,"output":"hm"}}}' }
       }),
     ).toBe('check mine says 1: hm')
@@ -133,11 +133,11 @@ describe('hosts-ready', () => {
   const ask = (change: (fake: FakeContext) => void = () => {}) => {
     const fake = fakeContext()
     change(fake)
-    return verdictOf(fake, { ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
+    return verdictOf(fake, { type: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
   }
 
   test('healthy masters and agents are counted', async () => {
-    expect(await ask()).toMatchObject({ well: true, saw: 'on 6 of 6 nodes' })
+    expect(await ask()).toMatchObject({ passed: true, observed: 'on 6 of 6 nodes' })
   })
 
   test.each<[string, string, Partial<ReturnType<FakeContext['node']>>]>([
@@ -145,10 +145,10 @@ describe('hosts-ready', () => {
     ['disks: 0.3 GB free on / and 1.1 GB free on /var/lib/dcos', 'a1', { freeKib: 300_000 }],
     ['disks: 0.2 GB free on /', 'a1', { hostSays: ['disk /opt=4000000 300000 /', 'disk /tmp=4000000 200000 /'] }],
     ['packages: interrupted while packages were replaced (install_progress)', 'm2', { swap: 'install_progress' }],
-  ])('%s stops an upgrade', async (says, node, change) => {
+  ])('%s stops an upgrade', async (message, node, change) => {
     expect(await ask(fake => Object.assign(fake.node(node), change))).toMatchObject({
-      well: false,
-      saw: `${node} has a problem with its ${says}`,
+      passed: false,
+      observed: `${node} has a problem with its ${message}`,
     })
   })
 
@@ -158,8 +158,8 @@ describe('hosts-ready', () => {
     })
 
     expect(verdict).toMatchObject({
-      well: false,
-      saw: `${node} can't run steps: systemctl show ended with exit 1 and printed: nothing`,
+      passed: false,
+      observed: `${node} can't run steps: systemctl show ended with exit 1 and printed: nothing`,
     })
   })
 
@@ -170,9 +170,9 @@ describe('hosts-ready', () => {
     })
 
     expect(verdict).toMatchObject({
-      well: false,
-      saw: 'm2 has a reboot scheduled for 2026-12-25 21:00 UTC',
-      remedy: 'cancel it:  dcosctl node exec m2 --sudo -- shutdown -c',
+      passed: false,
+      observed: 'm2 has a reboot scheduled for 2026-12-25 21:00 UTC',
+      suggestion: 'cancel it:  dcosctl node exec m2 --sudo -- shutdown -c',
     })
   })
 
@@ -182,7 +182,7 @@ describe('hosts-ready', () => {
       fake.node('a2').hostSays = ['clock=']
     })
 
-    expect(verdict.well).toBe(true)
+    expect(verdict.passed).toBe(true)
     expect(verdict.warning).toContain('m1 has a problem with its disks: 0.6 GB free on /')
     expect(verdict.warning).toContain("a2 has a problem with its clock: can't tell if it is in sync")
   })
@@ -191,22 +191,24 @@ describe('hosts-ready', () => {
     const fake = fakeContext({ file: { checks: { limits: { 'disk-space': 5 } } } })
     fake.node('a1').freeKib = 300_000
 
-    expect(await verdictOf(fake, { ask: 'hosts-ready', masters: ['m1'] })).toMatchObject({ saw: 'on 4 of 4 nodes' })
+    expect(await verdictOf(fake, { type: 'hosts-ready', masters: ['m1'] })).toMatchObject({
+      observed: 'on 4 of 4 nodes',
+    })
   })
 
   test('of a large cluster some agents speak for all', async () => {
-    const verdict = await verdictOf(fakeContext({ agents: 200 }), { ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
+    const verdict = await verdictOf(fakeContext({ agents: 200 }), { type: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
 
-    expect(verdict).toMatchObject({ well: true, saw: 'on 53 of 53 nodes; 150 more agents not checked' })
+    expect(verdict).toMatchObject({ passed: true, observed: 'on 53 of 53 nodes; 150 more agents not checked' })
   })
 })
 
 describe('script-reachable', () => {
   const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
-  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'script-reachable', nodes: ['m1', 'a1'], script })
+  const ask = (fake: FakeContext) => verdictOf(fake, { type: 'script-reachable', nodes: ['m1', 'a1'], script })
 
   test('the pinned script for every node is well', async () => {
-    expect(await ask(fakeContext())).toMatchObject({ well: true, saw: 'on 2 of 2 nodes' })
+    expect(await ask(fakeContext())).toMatchObject({ passed: true, observed: 'on 2 of 2 nodes' })
   })
 
   test('another script, and none, are told apart by node', async () => {
@@ -215,9 +217,10 @@ describe('script-reachable', () => {
     fake.node('a1').scriptDigest = undefined
 
     expect(await ask(fake)).toMatchObject({
-      well: false,
-      saw: "m1 gets a different script (sha256 cdcdcdcdcdcd…); a1 can't be checked: can't fetch http://bootstrap/x.sh: curl: (22) error: 404",
-      wanted: 'the script with sha256 abababababab…',
+      passed: false,
+      observed:
+        "m1 gets a different script (sha256 cdcdcdcdcdcd…); a1 can't be checked: can't fetch http://bootstrap/x.sh: curl: (22) error: 404",
+      expected: 'the script with sha256 abababababab…',
     })
   })
 })

@@ -49,15 +49,15 @@ function cluster(uses: Record<string, number>) {
 
 test('a limited look asks the agents that got their subnets last', async () => {
   expect(await compareOverlaySubnets(cluster({ a3: 0, a1: 2, a2: 1 }), 2)).toMatchObject({
-    well: false,
-    saw: 'a1 uses 9.0.2.0/24, not 9.0.1.0/24; a2 uses 9.0.1.0/24, not 9.0.2.0/24; 1 older agent not checked',
+    passed: false,
+    observed: 'a1 uses 9.0.2.0/24, not 9.0.1.0/24; a2 uses 9.0.1.0/24, not 9.0.2.0/24; 1 older agent not checked',
   })
 })
 
 test("an agent that can't be asked is named, and is not counted as right", async () => {
   expect(await compareOverlaySubnets(cluster({ a3: 0, a1: 1 }))).toMatchObject({
-    well: true,
+    passed: true,
     isComplete: false,
-    saw: "right on 2 agents; a2 can't be asked",
+    observed: "right on 2 agents; a2 can't be asked",
   })
 })

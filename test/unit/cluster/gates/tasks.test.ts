@@ -26,7 +26,7 @@ function clusterWith(tasks: FakeTask[], checkpoint = true): FakeContext {
 }
 
 const surviveWith = (more: object) =>
-  ({ ask: 'may-go-down', node: 'a1', restart: { accepted: [], acceptedFrameworks: [], ...more } }) as const
+  ({ type: 'may-go-down', node: 'a1', restart: { accepted: [], acceptedFrameworks: [], ...more } }) as const
 const survive = surviveWith({})
 
 describe('before an agent goes down', () => {
@@ -34,11 +34,11 @@ describe('before an agent goes down', () => {
     expect(
       await verdictOf(clusterWith([task('job'), task('done', { state: 'TASK_FINISHED' })], false), survive),
     ).toEqual({
-      well: false,
-      saw: '1 task would end: batch: job on a1 (the framework does not checkpoint)',
-      wanted: 'no task ends but those that you accepted',
+      passed: false,
+      observed: '1 task would end: batch: job on a1 (the framework does not checkpoint)',
+      expected: 'no task ends but those that you accepted',
       differences: ['the end of task job of batch'],
-      remedy: "resume when they have finished, or let them end:  dcosctl run resume --override GATE --reason '…'",
+      suggestion: "resume when they have finished, or let them end:  dcosctl run resume --override GATE --reason '…'",
     })
   })
 
@@ -67,7 +67,7 @@ describe('before an agent goes down', () => {
     const fake = clusterWith([task('job', fields)])
     change(fake.node('a1').start)
 
-    expect((await verdictOf(fake, survive)).saw).toBe(`1 task would end: batch: job on a1 (${reason})`)
+    expect((await verdictOf(fake, survive)).observed).toBe(`1 task would end: batch: job on a1 (${reason})`)
   })
 
   test('a task that has finished since the leader listed it needs no checkpoint', async () => {
@@ -86,24 +86,26 @@ describe('before an agent goes down', () => {
     const fake = clusterWith([task('job')])
     fake.node('a1').start.environment.MESOS_RECOVERY_TIMEOUT = '2mins'
 
-    expect(await verdictOf(fake, survive)).toMatchObject({ well: true, saw: '1 task will keep running' })
-    expect(await verdictOf(fake, surviveWith({ target: { version: '2.2.1' } }))).toMatchObject({ well: false })
+    expect(await verdictOf(fake, survive)).toMatchObject({ passed: true, observed: '1 task will keep running' })
+    expect(await verdictOf(fake, surviveWith({ target: { version: '2.2.1' } }))).toMatchObject({ passed: false })
   })
 
   test('an agent that is upgraded already is not stopped, so its tasks hold nothing up', async () => {
     const ask = (target: { version: string; packages?: string }) =>
       verdictOf(clusterWith([task('job')], false), surviveWith({ target }))
 
-    expect(await ask({ version: '2.1.1' })).toMatchObject({ well: true })
-    expect(await ask({ version: '2.1.1', packages: 'ff'.repeat(32) })).toMatchObject({ well: false })
+    expect(await ask({ version: '2.1.1' })).toMatchObject({ passed: true })
+    expect(await ask({ version: '2.1.1', packages: 'ff'.repeat(32) })).toMatchObject({ passed: false })
   })
 
   test('an acceptance covers the tasks that the plan named, and later ones only by their framework', async () => {
     const accepted = [{ framework: 'F1', ids: ['job'] }]
     const fake = clusterWith([task('job'), task('later')], false)
 
-    expect((await verdictOf(fake, surviveWith({ accepted }))).saw).toContain('1 task would end: batch: later on a1')
-    expect(await verdictOf(fake, surviveWith({ acceptedFrameworks: ['F1'] }))).toMatchObject({ well: true })
+    expect((await verdictOf(fake, surviveWith({ accepted }))).observed).toContain(
+      '1 task would end: batch: later on a1',
+    )
+    expect(await verdictOf(fake, surviveWith({ acceptedFrameworks: ['F1'] }))).toMatchObject({ passed: true })
   })
 
   test('the leader is asked if the agent does not answer, unless the agent is down already', async () => {
@@ -113,7 +115,7 @@ describe('before an agent goes down', () => {
     down.node('a1').flags = undefined
     down.agent('a1').active = false
 
-    expect([(await verdictOf(fake, survive)).well, (await verdictOf(down, survive)).well]).toEqual([false, true])
+    expect([(await verdictOf(fake, survive)).passed, (await verdictOf(down, survive)).passed]).toEqual([false, true])
   })
 })
 
@@ -172,7 +174,7 @@ describe('the plan', () => {
   })
 
   test('that was saved accepts the tasks that it named, and no others', async () => {
-    const restarts = { stopped: [{ name: 'a1', id: agentId, standing: 'active' }], reinstalls: true } as const
+    const restarts = { stopped: [{ name: 'a1', id: agentId, state: 'active' }], reinstalls: true } as const
     const { ctx } = clusterWith([task('job'), task('later')], false)
     const again = async (savedPlan: Awaited<ReturnType<typeof plan>>) =>
       (await planTaskLoss(ctx, restarts, { savedPlan })).tasks.accepted
@@ -199,7 +201,7 @@ describe('afterwards', () => {
   })
   const a2 = { node: 'a2', id: '68f22737-S1', running: [], accepted: [] }
   const kept = (...agents: readonly (typeof a2 | ReturnType<typeof a1>)[]) =>
-    ({ ask: 'tasks-kept', agents, acceptedFrameworks: [] }) as const
+    ({ type: 'tasks-kept', agents, acceptedFrameworks: [] }) as const
 
   test('tasks that have ended by themselves, or as accepted, are counted', async () => {
     const ended = ['FINISHED', 'KILLED', 'FAILED', 'LOST'].map(state => task(state, statuses(1, `TASK_${state}`, 2000)))
@@ -207,8 +209,9 @@ describe('afterwards', () => {
     const planned = a1(['runs', 'FINISHED', 'KILLED', 'FAILED', 'LOST', 'only-agent', 'unknown'], ['LOST'])
 
     expect(await verdictOf(fake, kept(planned, a2))).toMatchObject({
-      well: true,
-      saw: '1 still running, 2 finished, 1 killed by their framework, 1 failed, 1 ended as accepted, 1 ended, and Mesos no longer knows how',
+      passed: true,
+      observed:
+        '1 still running, 2 finished, 1 killed by their framework, 1 failed, 1 ended as accepted, 1 ended, and Mesos no longer knows how',
     })
   })
 
@@ -217,8 +220,8 @@ describe('afterwards', () => {
 
     for (const check of [kept(a1(['job'])), kept(a1(['job']), a2)])
       expect(await verdictOf(fake, check)).toMatchObject({
-        well: false,
-        saw: `Mesos has lost 1 task: batch: job on a1 (${state})`,
+        passed: false,
+        observed: `Mesos has lost 1 task: batch: job on a1 (${state})`,
       })
   })
 
@@ -231,9 +234,15 @@ describe('afterwards', () => {
 
     const run = { run: '1970-01-01T001500Z-0a0a', dropped: new Set<string>(), held: new Set<string>() }
 
-    const { saw } = await gateChecks['tasks-kept'](kept(a1([]), a2), fake.ctx, new AbortController().signal, false, run)
+    const { observed } = await gateChecks['tasks-kept'](
+      kept(a1([]), a2),
+      fake.ctx,
+      new AbortController().signal,
+      false,
+      run,
+    )
 
-    expect(saw).toBe('Mesos has lost 1 task: batch: later on a1 (TASK_LOST)')
+    expect(observed).toBe('Mesos has lost 1 task: batch: later on a1 (TASK_LOST)')
   })
 
   test('a task whose executor the agent found dead is lost, although Mesos calls it failed', async () => {
@@ -242,7 +251,7 @@ describe('afterwards', () => {
       task('new', statuses(1001, 'TASK_FAILED', 1002)),
     ])
 
-    expect((await verdictOf(fake, kept(a1(['job'])))).saw).toMatch(/^Mesos has lost 1 task: batch: job on a1/)
+    expect((await verdictOf(fake, kept(a1(['job'])))).observed).toMatch(/^Mesos has lost 1 task: batch: job on a1/)
   })
 
   test("after the operator's command, a task that has failed since then is lost, as by a restart of Docker", async () => {
@@ -256,9 +265,9 @@ describe('afterwards', () => {
     fake.node('a1').noteByFile = { '/var/lib/dcosctl/command.before': `${run.run}\n950\n` }
     const check = { ...kept(a1(['earlier', 'job'])), isAfterCommand: true } as const
 
-    const { saw } = await gateChecks['tasks-kept'](check, fake.ctx, new AbortController().signal, false, run)
+    const { observed } = await gateChecks['tasks-kept'](check, fake.ctx, new AbortController().signal, false, run)
 
-    expect(saw).toBe('1 task has ended since the command began: batch: ended on a1 (TASK_FAILED)')
+    expect(observed).toBe('1 task has ended since the command began: batch: ended on a1 (TASK_FAILED)')
   })
 
   test('an override of the gate before the restart is not asked for again', async () => {
@@ -273,6 +282,6 @@ describe('afterwards', () => {
       ['job of batch', 'other of batch', 'job of other'].map(task => ask(`the end of task ${task}`)),
     )
 
-    expect(verdicts.map(({ well }) => well)).toEqual([true, false, false])
+    expect(verdicts.map(({ passed }) => passed)).toEqual([true, false, false])
   })
 })

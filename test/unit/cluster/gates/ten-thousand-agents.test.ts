@@ -23,15 +23,15 @@ test('with ten thousand simulated agents, half of them down, choosing and counti
 
   const { result, steps } = await countWork(async () => ({
     choice: await chooseNextNode(agents, { candidates: names, underWay: [] }, fake.ctx),
-    verdict: await verdictOf(fake, { ask: 'agents-registered', wanted: names }),
+    verdict: await verdictOf(fake, { type: 'agents-registered', expected: names }),
   }))
 
   expect(result.choice).toEqual({
     wait: 'at most 100 may be down, and a5002, a5003, a5004, a5005, a5006 and 4994 more are',
   })
   expect(result.verdict).toMatchObject({
-    well: false,
-    saw: 'a5001, a5002, a5003, a5004, a5005 and 4995 more not active',
+    passed: false,
+    observed: 'a5001, a5002, a5003, a5004, a5005 and 4995 more not active',
   })
   expect(steps / names.length).toBeLessThan(100)
 })

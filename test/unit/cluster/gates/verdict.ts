@@ -5,14 +5,14 @@ import type { CheckVerdict } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import type { FakeContext } from '../../../utils/fake-world.ts'
 
-export async function verdictOf<A extends Check['ask']>(
+export async function verdictOf<A extends Check['type']>(
   { ctx }: FakeContext,
-  check: Extract<Check, { ask: A }>,
+  check: Extract<Check, { type: A }>,
   again?: boolean,
 ): Promise<CheckVerdict> {
   try {
-    return await gateChecks[check.ask](check, ctx, new AbortController().signal, again)
+    return await gateChecks[check.type](check, ctx, new AbortController().signal, again)
   } catch (error) {
-    return { well: false, saw: errorMessage(error), wanted: 'an answer' }
+    return { passed: false, observed: errorMessage(error), expected: 'an answer' }
   }
 }

@@ -170,12 +170,12 @@ describe('a data folder', () => {
     ['.', 0o000, "can't open FOLDER as"],
     ['acceptedEpoch.tmp', 0o444, "can't use FOLDER/acceptedEpoch.tmp as"],
     ['log.1', 0o000, "can't use FOLDER/log.1 as"],
-  ])('in which %s has the mode %d is a problem for its user, though not for root', async (file, mode, says) => {
+  ])('in which %s has the mode %d is a problem for its user, though not for root', async (file, mode, message) => {
     const folder = makeFolder()
     if (file !== '.') writeFileSync(join(folder, file), '')
     chmodSync(join(folder, file), mode)
 
-    expect(await inspect(folder)).toMatchObject({ message: `${says.replace('FOLDER', folder)} ${user}` })
+    expect(await inspect(folder)).toMatchObject({ message: `${message.replace('FOLDER', folder)} ${user}` })
   })
 
   test.each([
@@ -183,11 +183,11 @@ describe('a data folder', () => {
     [0o777, { lsattr: 'echo ----i---------e------- ./currentEpoch' }, /currentEpoch: it is immutable$/],
     [0o777, { lsattr: 'echo -----a--------e------- .' }, /it is append-only$/],
     [0o777, { stat: 'echo data free=900000 4096 0 5000' }, /^has no inodes left/],
-  ])('with the mode %d and %o', async (mode, programs, says) => {
+  ])('with the mode %d and %o', async (mode, programs, message) => {
     const folder = makeFolder()
     chmodSync(folder, mode)
 
-    expect(await inspect(folder, programs)).toMatchObject({ message: expect.stringMatching(says) })
+    expect(await inspect(folder, programs)).toMatchObject({ message: expect.stringMatching(message) })
   })
 
   test('needs room for another snapshot like its newest', async () => {
@@ -229,7 +229,7 @@ describe('`check` sees a unit', () => {
     const fake = fakeContext()
     fake.node('m2').electionSays = host.run(withVariables(masterElectionScript, { workDir: '/nowhere' })).split('\n')
     const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
-    return ['etcd-runs', 'services-run'].map(wanted => checks.find(({ id }) => id === wanted))
+    return ['etcd-runs', 'services-run'].map(expected => checks.find(({ id }) => id === expected))
   }
 
   test.each([
@@ -238,8 +238,8 @@ describe('`check` sees a unit', () => {
     ['has just started, on systemd 219', `${young}\nActiveState=active`, 0],
   ])('that %s as healthy', async (_, shown, crashes) => {
     expect(await check({ 'dcos-etcd': shown, 'dcos-adminrouter': shown }, crashes)).toMatchObject([
-      { healthy: true, saw: 'it has not crashed or stopped' },
-      { healthy: true, saw: 'none has crashed or stopped' },
+      { healthy: true, observed: 'it has not crashed or stopped' },
+      { healthy: true, observed: 'none has crashed or stopped' },
     ])
   })
 
@@ -259,7 +259,10 @@ describe('`check` sees a unit', () => {
     ['is not installed', {}],
     ['is not meant to run', { 'dcos-etcd': skipped, 'dcos-adminrouter': skipped }],
   ])('that %s as absent', async (_, shown) => {
-    expect(await check(shown, 0)).toMatchObject([{ healthy: true, saw: 'this cluster has no etcd' }, { healthy: true }])
+    expect(await check(shown, 0)).toMatchObject([
+      { healthy: true, observed: 'this cluster has no etcd' },
+      { healthy: true },
+    ])
   })
 
   test.each([
@@ -275,7 +278,7 @@ describe('`check` sees a unit', () => {
       crashes,
     )
 
-    expect([etcd, others].map(result => [result?.healthy, result?.saw, result?.unknown])).toEqual([
+    expect([etcd, others].map(result => [result?.healthy, result?.observed, result?.unknown])).toEqual([
       [false, `m2: dcos-etcd ${message}`, unknown],
       [false, `m2: dcos-adminrouter ${message}`, unknown],
     ])

@@ -172,13 +172,13 @@ test('the cause gets at most five lines, and a change on several nodes is said o
   for (const machine of [m1, m2]) machine.prints('iptables-save', `*filter\n${rule}\n`)
   m1.write('own.env', [...'ABCDEFG'].map(name => `${name}=1\n`).join(''))
   const causes = [
-    { id: 'hung', nodes: ['m1'], says: 'It hangs.', next: ['restart it'], explains: ['mesos:m1' as const] },
+    { id: 'hung', nodes: ['m1'], message: 'It hangs.', next: ['restart it'], explains: ['mesos:m1' as const] },
   ]
 
   const extended = addChangesToCauses(causes, await findChangesOfSickNodes(ctx, causes, ['m1', 'm2']))
 
-  const [says, heading, ...changes] = formatCauseLines(extended)
-  expect([says, heading]).toEqual(['It hangs.', 'Changes that may or may not be the cause:'])
+  const [message, heading, ...changes] = formatCauseLines(extended)
+  expect([message, heading]).toEqual(['It hangs.', 'Changes that may or may not be the cause:'])
   expect(changes[0]).toMatch(/^ {2}m1 and m2, since 20.* UTC: new: iptables -A INPUT/)
   expect(changes.length).toBeLessThanOrEqual(5)
   expect(extended[0]?.next).toEqual([
@@ -204,7 +204,7 @@ test('a node is recorded before a step changes it', async () => {
   }
   const handler = withNodeFactsRecorded({ probe: async () => 'absent', perform })
 
-  await handler.perform({ do: 'restart-node', node: 'm1', role: 'master' }, ctx, undefined as never)
+  await handler.perform({ type: 'restart-node', node: 'm1', role: 'master' }, ctx, undefined as never)
 
   expect(await findNodeChanges(ctx, 'm1')).toMatchObject({ peer: null, changes: [{ after: '5' }] })
 })

@@ -78,7 +78,7 @@ test('what a master logs about the node comes first, and no line has a secret', 
   const find = (id: string) =>
     findRecentErrors(
       { ...ctx, hosts: { ...ctx.hosts, host } },
-      [{ id, nodes: ['m1'], says: '', next: [], explains: [] }],
+      [{ id, nodes: ['m1'], message: '', next: [], explains: [] }],
       ['m1', 'm2', 'm3'],
     )
 

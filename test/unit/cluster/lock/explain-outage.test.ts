@@ -48,13 +48,13 @@ test.each([
     "ZooKeeper on m2 can't be asked: it closes connections without an answer, as it does at maxClientCnxns",
     'see which program holds the connections, and restart that:  dcosctl node exec m2 --sudo -- ss -tnp dport = :2181',
   ],
-] as const)('a ZooKeeper server that is %s is no internal error', async (how, says, next) => {
+] as const)('a ZooKeeper server that is %s is no internal error', async (how, message, next) => {
   const fake = fakeContext()
   fake.node('m2').zookeeper = how
 
   const error = await discoverCluster(fake.ctx).catch(toUserFacingError)
 
-  expect(error).toMatchObject({ code: 'REFUSED', message: says, next: [next] })
+  expect(error).toMatchObject({ code: 'REFUSED', message, next: [next] })
 })
 
 test('an error of a node always comes with a next step', () => {

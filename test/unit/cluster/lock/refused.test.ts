@@ -127,7 +127,7 @@ async function lockForPathRestore(ctx: ClusterContext) {
 /** Takes the planned backup, without the files of the host. */
 async function takeBackup(ctx: ClusterContext, plan: DcosPlan) {
   const [action] = plan.stages.flatMap(({ parts }) =>
-    parts.flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? part.action : [])),
+    parts.flatMap(part => (part.kind === 'step' && part.action.type === 'take-backup' ? part.action : [])),
   )
   if (!action) throw new Error('the plan takes no backup')
   const objects = action.objects.filter(({ what }) => what.startsWith('zookeeper') || what === 'cluster-file')
@@ -190,8 +190,11 @@ describe('where only a SASL user may write below /', unless(securedUnavailable),
   test('check and the plan find out which lock is allowed, and change nothing', async () => {
     const before = await statOfRoot()
 
-    expect(await check(open(asKafka))).toMatchObject({ healthy: true, saw: 'under the lock in ZooKeeper' })
-    expect(await check(open())).toMatchObject({ healthy: true, saw: expect.stringMatching(/on the disks.*NoAuth/) })
+    expect(await check(open(asKafka))).toMatchObject({ healthy: true, observed: 'under the lock in ZooKeeper' })
+    expect(await check(open())).toMatchObject({
+      healthy: true,
+      observed: expect.stringMatching(/on the disks.*NoAuth/),
+    })
     expect(await planBackup(open(asKafka))).toMatchObject({ lock: 'reading' })
     for (const way of ['files', 'api'])
       expect(await planBackup(open(), way)).toMatchObject({ lock: 'reading-without-zookeeper' })
@@ -234,7 +237,7 @@ describe('where only a SASL user may write below /', unless(securedUnavailable),
     expect(await check(open())).toMatchObject({
       healthy: false,
       severity: 'error',
-      saw: expect.stringMatching(/^no: /),
+      observed: expect.stringMatching(/^no: /),
     })
   })
 
@@ -372,7 +375,7 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     })
     expect(await check(open({ password: '' }))).toMatchObject({
       severity: 'error',
-      saw: expect.stringContaining('is empty'),
+      observed: expect.stringContaining('is empty'),
     })
     expect(JSON.stringify(await planBackup(wrong))).not.toContain('not-the-password')
     expect(await listKnownSecrets(wrong.file, {})).toContain('not-the-password')
@@ -401,30 +404,36 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     const sample = [{ path: '/gone', czxid: '0x5' }]
     const ask = (ctx: ClusterContext, epoch: number) => {
       writeFileSync(join(folder, 'laid'), `image=a epoch=${epoch}\n`)
-      const gate = { ask: 'restored-data-serves', what: 'zookeeper', masters: ['zk1'], image: 'a', sample } as const
+      const gate = { type: 'restored-data-serves', what: 'zookeeper', masters: ['zk1'], image: 'a', sample } as const
       return restoredDataServesCheck(gate, ctx, contextOf().signal)
     }
 
-    expect(await ask(open(), 0)).toMatchObject({ well: true, saw: expect.stringContaining('no znode was compared') })
-    expect(await ask(open(), 1)).toMatchObject({ well: false, saw: 'zk1 serves older data' })
-    expect(await ask(open(asKafka), 0)).toMatchObject({ well: false, saw: expect.stringContaining('1 deleted since') })
+    expect(await ask(open(), 0)).toMatchObject({
+      passed: true,
+      observed: expect.stringContaining('no znode was compared'),
+    })
+    expect(await ask(open(), 1)).toMatchObject({ passed: false, observed: 'zk1 serves older data' })
+    expect(await ask(open(asKafka), 0)).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('1 deleted since'),
+    })
   })
 
   test('without a login and without the files, nobody takes Kafka for stopped', async () => {
     const applications = [{ id: 'kafka', name: 'Kafka', roots: ['/'], startCounters: [], mayBeUnreadable: true }]
     const ask = (ctx: ClusterContext) =>
-      applicationsStoppedCheck({ ask: 'applications-stopped', applications }, ctx, contextOf().signal)
+      applicationsStoppedCheck({ type: 'applications-stopped', applications }, ctx, contextOf().signal)
 
     const blind = open()
     const stream = () => Promise.reject(new OperationError('the files are unreadable'))
     const host = async (name: string) => ({ ...(await blind.hosts.host(name)), stream })
 
     expect(await ask({ ...blind, hosts: { ...blind.hosts, host } })).toMatchObject({
-      well: false,
-      remedy: expect.stringContaining('then ZooKeeper'),
+      passed: false,
+      suggestion: expect.stringContaining('then ZooKeeper'),
     })
-    expect(await ask(open())).toMatchObject({ well: true })
-    expect(await ask(open(asKafka))).toMatchObject({ well: true })
+    expect(await ask(open())).toMatchObject({ passed: true })
+    expect(await ask(open(asKafka))).toMatchObject({ passed: true })
   })
 
   test('a restore of a path shows itself on the disks to those who can not log in', async () => {
@@ -457,8 +466,8 @@ describe('where SASL is required', unless(securedUnavailable), () => {
 
     expect(plan).toMatchObject({ lock: 'reading-without-zookeeper', title: expect.stringContaining("can't be asked") })
     expect(
-      await zookeeperAtRestCheck({ ask: 'zookeeper-at-rest', masters: ['zk1'] }, ctx, contextOf().signal),
-    ).toMatchObject({ well: true })
+      await zookeeperAtRestCheck({ type: 'zookeeper-at-rest', masters: ['zk1'] }, ctx, contextOf().signal),
+    ).toMatchObject({ passed: true })
     expect(backup.manifest.objects.at(-1)?.content).toMatchObject({
       tlsRefused: true,
       committed: expect.stringMatching(/^yes/),

@@ -67,17 +67,20 @@ describe.each([
   test('gives the same keys and values after any puts, deletions, batches, compactions and reopenings', async () => {
     const anyKey = fc.integer({ min: 0, max: 12 }).map(String)
     const put = fc.record({
-      do: fc.constant('put' as const),
+      type: fc.constant('put' as const),
       key: anyKey,
       size: fc.integer({ min: 0, max: 80_000 }),
       byte: fc.nat(255),
     })
     const step = fc.oneof(
       { weight: 8, arbitrary: put },
-      { weight: 4, arbitrary: fc.record({ do: fc.constant('delete' as const), key: anyKey }) },
-      { weight: 2, arbitrary: fc.record({ do: fc.constant('batch' as const), puts: fc.array(put, { maxLength: 5 }) }) },
-      { weight: 1, arbitrary: fc.constant({ do: 'compact' as const }) },
-      { weight: 1, arbitrary: fc.constant({ do: 'reopen' as const }) },
+      { weight: 4, arbitrary: fc.record({ type: fc.constant('delete' as const), key: anyKey }) },
+      {
+        weight: 2,
+        arbitrary: fc.record({ type: fc.constant('batch' as const), puts: fc.array(put, { maxLength: 5 }) }),
+      },
+      { weight: 1, arbitrary: fc.constant({ type: 'compact' as const }) },
+      { weight: 1, arbitrary: fc.constant({ type: 'reopen' as const }) },
     )
     const parent = temporaryFolder()
     let run = 0
@@ -88,11 +91,11 @@ describe.each([
         let db = await openLevel(directory, tuning)
         const content = (size: number, byte: number) => Buffer.alloc(size, `${byte} and more`)
         for (const now of steps) {
-          if (now.do === 'put') await db.put(now.key, content(now.size, now.byte))
-          else if (now.do === 'delete') await db.del(now.key)
-          else if (now.do === 'batch') {
+          if (now.type === 'put') await db.put(now.key, content(now.size, now.byte))
+          else if (now.type === 'delete') await db.del(now.key)
+          else if (now.type === 'batch') {
             await db.batch(now.puts.map(one => ({ type: 'put', key: one.key, value: content(one.size, one.byte) })))
-          } else if (now.do === 'compact') await db.compactRange('0', '9')
+          } else if (now.type === 'compact') await db.compactRange('0', '9')
           else {
             await db.close()
             db = await openLevel(directory, tuning)

@@ -34,22 +34,22 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
   async name => {
     const root = unpackedFixture(name)
     const before = filesUnder(root)
-    const wanted = truth(`${name}.expected.jsonl.gz`)
+    const expected = truth(`${name}.expected.jsonl.gz`)
 
     const { exit, archive, stderr } = await hotCopy(root)
 
     expect(stderr).toMatch(/^dcosctl-hot-copy: linked snapshot\.[0-9a-f]+\n$/)
     expect(exit).toBe(0)
     expect(filesUnder(root)).toEqual(before)
-    const zxid = BigInt(wanted.summary.zxid)
+    const zxid = BigInt(expected.summary.zxid)
     const contents = await decodeZookeeperArchive(inPieces(archive), { fuzzEnd: zxid })
-    const lasting = wanted.znodes
+    const lasting = expected.znodes
       .map(line => JSON.parse(line))
       .filter(({ path, stat }) => /^\/(?!zookeeper(\/|$))./.test(path) && stat.ephemeralOwner === '0x0')
     expect(contents).toMatchObject({
       exactAt: zxid,
       lastZxid: zxid,
-      transactionCount: wanted.summary.txnsReplayed,
+      transactionCount: expected.summary.txnsReplayed,
       lastingZnodes: {
         counts: {
           topLevelZnodes: lasting.filter(({ path }) => path.lastIndexOf('/') === 0).length,
@@ -63,7 +63,7 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
     const [, ...znodes] = await printed(
       await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file), { fuzzEnd: zxid }),
     )
-    expect(znodes).toEqual(wanted.znodes)
+    expect(znodes).toEqual(expected.znodes)
   },
 )
 
@@ -71,7 +71,7 @@ describe('a young server, whose transactions are all in its logs', () => {
   test('is copied with the empty snapshot of a new server, and the copy holds every znode', async () => {
     const root = unpackedFixture('no-snapshot')
     const before = filesUnder(root)
-    const wanted = truth('no-snapshot.expected.jsonl.gz')
+    const expected = truth('no-snapshot.expected.jsonl.gz')
 
     const { exit, archive, stderr } = await hotCopy(root)
 
@@ -79,11 +79,11 @@ describe('a young server, whose transactions are all in its logs', () => {
     expect(exit).toBe(0)
     expect(filesUnder(root)).toEqual(before)
     expect(archive.includes(readFileSync(`${fixturesFolder}3.4.14-empty-snapshot`))).toBe(true)
-    const zxid = BigInt(wanted.summary.zxid)
+    const zxid = BigInt(expected.summary.zxid)
     for (const fuzzEnd of [0n, zxid, 'at rest'] as const)
       expect(await decodeZookeeperArchive(inPieces(archive), { fuzzEnd })).toMatchObject({
         snapshotStartZxid: 0n,
-        znodesInLogs: wanted.znodes.length,
+        znodesInLogs: expected.znodes.length,
         exactAt: zxid,
         lastZxid: zxid,
         hasGap: false,
@@ -92,7 +92,7 @@ describe('a young server, whose transactions are all in its logs', () => {
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
     const [, ...znodes] = await printed(await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file)))
-    expect(znodes).toEqual(wanted.znodes)
+    expect(znodes).toEqual(expected.znodes)
   })
 
   test('is copied although its first snapshot was cut off', async () => {
@@ -213,7 +213,7 @@ test('an archive whose logs do not reach what the member had applied is not exac
   const contents = await decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 0x200000290n })
   expect(contents).toMatchObject({ exactAt: undefined, lastZxid: 0x20000028fn, hasGap: false })
   expect(contents.notes).toMatchObject([
-    { expected: expect.stringContaining('0x200000290'), saw: 'logs up to 0x20000028f' },
+    { expected: expect.stringContaining('0x200000290'), observed: 'logs up to 0x20000028f' },
   ])
 })
 

@@ -37,7 +37,7 @@ describe('asking', () => {
     ])
     expect(checks.find(({ id }) => id === 'one-version')).toMatchObject({
       unknown: true,
-      saw: '2.1.1 on 3 of 3 nodes; agents not checked',
+      observed: '2.1.1 on 3 of 3 nodes; agents not checked',
     })
   })
 
@@ -62,7 +62,7 @@ describe('asking', () => {
       '1 of 14 checks failed on orchard: no-deployments.\n1 of 14 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
-    const noLogin = { id: 'no-login', nodes: ['m2'], says: '', next: [], explains: [] }
+    const noLogin = { id: 'no-login', nodes: ['m2'], message: '', next: [], explains: [] }
     expect(failedChecksError('orchard', checks, 'error', [], undefined, [noLogin])?.message).toMatch(
       /can.t log in to m2\.$/,
     )
@@ -76,7 +76,7 @@ describe('asking', () => {
 
     const [check] = await runHealthChecks(fake.ctx, selectHealthChecks('one-version', false))
 
-    expect(check?.saw).toBe('2.1.1 on a3, m1 to m3; 2.2.1 on a1')
+    expect(check?.observed).toBe('2.1.1 on a3, m1 to m3; 2.2.1 on a1')
   })
 
   test.each([
@@ -104,9 +104,9 @@ describe('showing', () => {
     severity: 'error',
     source: '',
     healthy: false,
-    wanted: '12 active',
+    expected: '12 active',
     next: ['check the agent:  journalctl -u dcos-mesos-slave'],
-    saw: `${Array.from({ length: 40 }, (_, index) => `agent-${index}`).join(', ')} not active`,
+    observed: `${Array.from({ length: 40 }, (_, index) => `agent-${index}`).join(', ')} not active`,
   }
 
   test.each([false, true])('the table fits 80 columns, colours or not (%s), and loses no word', colours => {
@@ -121,8 +121,14 @@ describe('showing', () => {
   })
 
   test('of the long list only findings are shown, the worst first, with what to do where the error does not say it', () => {
-    const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', next: ['add agents'] }
-    const bad = { ...long, saw: 'a1 not active' }
+    const mild = {
+      ...long,
+      id: 'capacity',
+      severity: 'warning' as const,
+      observed: '95 % in use',
+      next: ['add agents'],
+    }
+    const bad = { ...long, observed: 'a1 not active' }
     const page = formatFailedChecksPage(
       [{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }],
       'error',
@@ -177,9 +183,9 @@ test('a full disk gets one command that prunes it', () => {
   const pruneOne = suggest`delete them:  dcosctl disk zk1 --prune`
   const check: HealthCheckResult = {
     ...{ id: 'disk-space', title: '', category: 'nodes', severity: 'error', healthy: false },
-    ...{ saw: '', wanted: '', next: [pruneAll], source: '', seconds: 0 },
+    ...{ observed: '', expected: '', next: [pruneAll], source: '', seconds: 0 },
   }
-  const cause = { id: 'zookeeper-disk-full', nodes: ['zk1'], says: '', next: [pruneOne], explains: [] }
+  const cause = { id: 'zookeeper-disk-full', nodes: ['zk1'], message: '', next: [pruneOne], explains: [] }
   const listPruneCommands = (causes: readonly (typeof cause)[]) =>
     failedChecksError('orchard', [check], 'error', [], undefined, causes)
       ?.next.map(String)

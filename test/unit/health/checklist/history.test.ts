@@ -29,7 +29,7 @@ test('what was recorded is read again by --since, from a file that only its owne
   const trends = await runHealthChecks(ctx, selectHealthChecks(undefined, false, true), compare)
 
   expect(compare.past).toMatchObject([{ leader: { master: 'm1', failed: 0 }, zookeeper: { znodes: 41 } }])
-  expect(trends.map(({ id, saw }) => `${id}: ${saw}`)).toEqual([
+  expect(trends.map(({ id, observed }) => `${id}: ${observed}`)).toEqual([
     'tasks-failed: 0 tasks failed, lost or killed in 0 s',
     'tasks-lost: 0 tasks lost in 0 s',
     'agents-stay: 0 agents lost in 0 s',

@@ -14,8 +14,8 @@ const check = (id: string, more: Partial<HealthCheckResult>): HealthCheckResult 
   category: 'apps',
   severity: 'error',
   healthy: false,
-  saw: hostile,
-  wanted: 'no <app>',
+  observed: hostile,
+  expected: 'no <app>',
   next: [],
   source: '',
   seconds: 0.25,
@@ -23,7 +23,7 @@ const check = (id: string, more: Partial<HealthCheckResult>): HealthCheckResult 
 })
 const checks = [
   check('apps-healthy', { next: [`look at ${hostile}`] }),
-  check('capacity', { severity: 'warning', saw: '95 % in use' }),
+  check('capacity', { severity: 'warning', observed: '95 % in use' }),
   check('all-serving', { healthy: true }),
 ]
 

@@ -49,7 +49,7 @@ test.each([20, 0])(
 
     const [silent, other] = await runHealthChecks(fake.ctx, checks)
 
-    expect(silent).toMatchObject({ healthy: false, saw: 'no answer within the time limit' })
+    expect(silent).toMatchObject({ healthy: false, observed: 'no answer within the time limit' })
     expect(other?.healthy ?? true).toBe(true)
   },
 )

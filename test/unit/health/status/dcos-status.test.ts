@@ -36,7 +36,7 @@ const master: ClusterStatus['masters'][number] = {
   marathon: { value: 'leading' },
 }
 const used = { cpus: 0.175, memory: 0.05, disk: 0 }
-const well: ClusterStatus = {
+const passed: ClusterStatus = {
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   masters: [
     master,
@@ -61,7 +61,7 @@ const well: ClusterStatus = {
 }
 
 test('a cluster that is well fits one page', () => {
-  expect(formatStatusPage(well, now)).toMatchInlineSnapshot(`
+  expect(formatStatusPage(passed, now)).toMatchInlineSnapshot(`
     "orchard (aa11bb22-0000-4000-8000-00000000cafe)
 
     master     address          DC/OS     ZooKeeper   Mesos                Marathon
@@ -81,7 +81,7 @@ test('a cluster that is well fits one page', () => {
 test('who is not well is named', () => {
   const page = formatStatusPage(
     {
-      ...well,
+      ...passed,
       agents: {
         value: {
           active: 1,
@@ -108,13 +108,13 @@ test('who is not well is named', () => {
 })
 
 test('a master that refuses the login may lead: nobody says that there is no quorum', () => {
-  const [m1, m2] = well.masters
+  const [m1, m2] = passed.masters
   if (!m1 || !m2) throw new Error('there are two masters')
   const trouble = { trouble: 'm2 takes none of our keys' }
   const refused = { ...m2, version: trouble, zookeeper: trouble, mesos: trouble }
   const asked = { ...m1, mesos: { value: 'standby' } } as const
 
-  const page = formatStatusPage({ ...well, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
+  const page = formatStatusPage({ ...passed, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
 
   expect(page).toMatch(/^Quorum .*; Mesos 2 of 3, 1 unknown$/m)
 })
@@ -122,11 +122,11 @@ test('a master that refuses the login may lead: nobody says that there is no quo
 test('the cause and what to type stand first, and its symptom is marked below', () => {
   const next = ['restart it:  dcosctl node exec m1']
   const causes = [
-    { id: 'frozen', nodes: ['m1'], says: 'ZooKeeper on m1 is frozen.', next, explains: ['zookeeper:m1' as const] },
+    { id: 'frozen', nodes: ['m1'], message: 'ZooKeeper on m1 is frozen.', next, explains: ['zookeeper:m1' as const] },
   ]
   const masters = [{ ...master, zookeeper: { trouble: 'no answer' }, marathon: { trouble: 'it answers with 500' } }]
 
-  const page = formatStatusPage({ ...well, masters, causes, next }, now)
+  const page = formatStatusPage({ ...passed, masters, causes, next }, now)
 
   expect(page.split('\n').slice(0, 3)).toEqual(['ZooKeeper on m1 is frozen.', 'Try this:', `  * ${next[0]}`])
   expect(page).toContain('  m1: no answer (cause: frozen)\n  m1: it answers with 500\n')
@@ -135,11 +135,11 @@ test('the cause and what to type stand first, and its symptom is marked below', 
 test('after clues, what to type stands before the paused run', () => {
   const cause = { nodes: [], next: [], explains: [] }
   const causes = [
-    { ...cause, id: 'frozen', says: 'm1 is frozen.', recentErrors: ['m1: no space'] },
-    { ...cause, id: 'run', says: 'The upgrade is paused.' },
+    { ...cause, id: 'frozen', message: 'm1 is frozen.', recentErrors: ['m1: no space'] },
+    { ...cause, id: 'run', message: 'The upgrade is paused.' },
   ]
 
-  expect(formatStatusPage({ ...well, causes, next: ['wait'] }, now)).toMatch(
+  expect(formatStatusPage({ ...passed, causes, next: ['wait'] }, now)).toMatch(
     /^m1 is frozen.\nRecent errors in the logs:\n {2}m1: no space\nTry this:\n {2}\* wait\nThe upgrade is paused.\n/,
   )
 })
@@ -148,18 +148,18 @@ test('nodes with the same cause share its sentence', () => {
   const causes = ['m1', 'm2'].map(node => ({
     id: 'frozen',
     nodes: [node],
-    says: `${node} is frozen.`,
+    message: `${node} is frozen.`,
     next: [],
     explains: [],
   }))
 
-  expect(formatStatusPage({ ...well, causes }, now)).toMatch(/^m1 is frozen \(likewise m2\).\n\n/)
+  expect(formatStatusPage({ ...passed, causes }, now)).toMatch(/^m1 is frozen \(likewise m2\).\n\n/)
 })
 
 test('a majority without a leader is not called "no quorum"', () => {
   const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true }] as const
 
-  expect(formatStatusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
+  expect(formatStatusPage({ ...passed, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
     'Mesos 2 of 3, NO LEADER',
   )
 })
@@ -188,7 +188,7 @@ test('the newest good backup is shown with what it can no longer restore, and ne
 
   const page = formatStatusPage(
     {
-      ...well,
+      ...passed,
       backup: { value: { newest: { ...newest, limits, isOutdated: true }, apps: null, passedOver } },
       nightly: { value: null },
     },
@@ -338,19 +338,21 @@ test('a healthy cluster has no cause but its missing backup', async () => {
 test('a standby Marathon that is down is a cause and stops an upgrade, but does not fail `check`', async () => {
   const fake = fakeContext(quickly)
   fake.node('m3').faults.marathon = 'closed'
-  const gate = { ask: 'marathon-connected', masters: fake.masters } as const
+  const gate = { type: 'marathon-connected', masters: fake.masters } as const
 
   const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
 
   expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'marathon-connected', severity: 'warning' }])
   expect((await getClusterStatus(fake.ctx, now)).causes).toMatchObject([{ nodes: ['m3'] }])
-  expect(await gateChecks[gate.ask](gate, fake.ctx, new AbortController().signal)).toMatchObject({ well: false })
+  expect(await gateChecks[gate.type](gate, fake.ctx, new AbortController().signal)).toMatchObject({ passed: false })
 })
 
 test('a command that is wider than the page stays on one line, so that it can be copied', () => {
   const forget = suggest`if a1 is gone:  dcosctl agent forget ${'0'.repeat(40)} --accept agent-may-return --reason '…'`
 
-  expect(formatStatusPage({ ...well, next: [forget] }, now)).toContain(`  * if a1 is gone:\n      ${forget.command}\n`)
+  expect(formatStatusPage({ ...passed, next: [forget] }, now)).toContain(
+    `  * if a1 is gone:\n      ${forget.command}\n`,
+  )
 })
 
 test('it says since when an agent is drained', async () => {

@@ -95,10 +95,10 @@ test.each([
   ['list.yaml', 'too many values for YAML', () => `[${'a,'.repeat(1_000_000)}]`],
   ['objects.json', 'more than 1 million objects and lists', () => `[${'{},'.repeat(1_000_000)}]`],
   ['numbers.json', 'more than 5 million values', () => `[${'1,'.repeat(5_000_000)}]`],
-])('%s is refused: %s', async (name, says, content) => {
+])('%s is refused: %s', async (name, message, content) => {
   const { findings } = await lintAppFiles([folderWith({ [name]: content() })])
 
-  expect(findings).toMatchObject([{ rule: 'broken-file', message: expect.stringContaining(says) }])
+  expect(findings).toMatchObject([{ rule: 'broken-file', message: expect.stringContaining(message) }])
 })
 
 test.each([

@@ -129,13 +129,13 @@ test('a plan deploys what differs, pins the files, and does not hold their secre
   const actions = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'step' ? [part.action] : [])))
 
   expect(actions).toMatchObject([
-    { do: 'put-app', id: '/shop/web', rollBack: true, source: { file: join(folder, 'shop/web.json') } },
-    { do: 'remove-app', id: '/shop/old' },
+    { type: 'put-app', id: '/shop/web', rollBack: true, source: { file: join(folder, 'shop/web.json') } },
+    { type: 'remove-app', id: '/shop/old' },
   ])
   expect(JSON.stringify(plan)).not.toContain('hunter2')
 
   const [put] = actions
-  if (put?.do !== 'put-app') throw new Error('nothing is deployed')
+  if (put?.type !== 'put-app') throw new Error('nothing is deployed')
   await putAppHandler.perform(put, ctx, contextOf())
   expect(marathon.apps.get('/shop/web')).toMatchObject({ env: { PASSWORD: 'hunter2' } })
 
@@ -152,7 +152,7 @@ test('a deployment that stalls is rolled back', async () => {
   if (!held) throw new Error('no definition was read')
   const { file, sha256 } = held
 
-  const put = { do: 'put-app', kind: 'app', id: '/shop/web', source: { file, sha256 }, was: null, within: 0 } as const
+  const put = { type: 'put-app', kind: 'app', id: '/shop/web', source: { file, sha256 }, was: null, within: 0 } as const
   await expect(putAppHandler.perform({ ...put, rollBack: true }, ctx, contextOf())).rejects.toThrow('rolls it back')
   expect(marathon.changes.at(-1)).toBe('DELETE /v2/deployments/d1')
 })

@@ -90,26 +90,28 @@ describe('the check and the gate', () => {
       .add(app('/ok', ['GROUP_BY', '2']), 2)
     const verdict = await judgeGroupBy(ctx)
 
-    expect(verdict.saw).toContain('/web and /pod have GROUP_BY without a number. Once an instance must start again')
-    expect(verdict.remedy).toContain('replace GROUP_BY with MAX_PER and a number, or with UNIQUE')
-    expect([verdict.well, verdict.differences?.length]).toEqual([false, 2])
+    expect(verdict.observed).toContain(
+      '/web and /pod have GROUP_BY without a number. Once an instance must start again',
+    )
+    expect(verdict.suggestion).toContain('replace GROUP_BY with MAX_PER and a number, or with UNIQUE')
+    expect([verdict.passed, verdict.differences?.length]).toEqual([false, 2])
   })
 
   test('advise a fail-over once an instance waits', async () => {
     const verdict = await judgeGroupBy(new FullCluster().add(bad, 1).ctx)
 
-    expect(verdict.saw).toContain('so Marathon starts no task of any app')
-    expect(verdict.remedy).toContain('dcos marathon leader delete')
-    expect(verdict.remedy).toContain('dcosctl apps cancel --stop /')
-    expect(verdict.remedy).toContain('deploy the whole count again')
+    expect(verdict.observed).toContain('so Marathon starts no task of any app')
+    expect(verdict.suggestion).toContain('dcos marathon leader delete')
+    expect(verdict.suggestion).toContain('dcosctl apps cancel --stop /')
+    expect(verdict.suggestion).toContain('deploy the whole count again')
   })
 
   test("pass on an older Marathon, unless an upgrade's target divides", async () => {
     const cluster = Object.assign(new FullCluster().add(bad, 1), { marathonVersion: '1.10.26' })
 
-    expect(await judgeGroupBy(cluster.ctx)).toMatchObject({ well: true })
-    expect(await judgeGroupBy(cluster.ctx, '2.1.1')).toMatchObject({ well: true })
-    expect((await judgeGroupBy(cluster.ctx, '2.2.1')).saw).toContain('the Marathon of DC/OS 2.2.1 starts no task')
+    expect(await judgeGroupBy(cluster.ctx)).toMatchObject({ passed: true })
+    expect(await judgeGroupBy(cluster.ctx, '2.1.1')).toMatchObject({ passed: true })
+    expect((await judgeGroupBy(cluster.ctx, '2.2.1')).observed).toContain('the Marathon of DC/OS 2.2.1 starts no task')
   })
 })
 
@@ -135,7 +137,7 @@ describe('apps apply', () => {
     await new Machine(cluster).run(await planCancelDeployment(cluster.ctx, '/web', true))
 
     expect(await new Machine(cluster).run(await planApply(cluster, corrected))).toEqual({ run: 'finished' })
-    expect(await judgeGroupBy(cluster.ctx)).toMatchObject({ well: true })
+    expect(await judgeGroupBy(cluster.ctx)).toMatchObject({ passed: true })
   })
 
   test('does not bring it back at the time limit', async () => {
@@ -160,7 +162,7 @@ describe('a restore', () => {
   test.each(['merge', 'mirror'] as const)('leaves the app alone, and says so: %s', async how => {
     const plan = await planRestore('/', how)
 
-    expect(listActions(plan)).toMatchObject([{ do: 'put-app', id: '/api' }])
+    expect(listActions(plan)).toMatchObject([{ type: 'put-app', id: '/api' }])
     expect(reportTexts(plan).join()).toContain('Not restored: /web has GROUP_BY without a number')
   })
 

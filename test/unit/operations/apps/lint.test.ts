@@ -40,7 +40,7 @@ const cluster = clusterOf(
 
 function located(text: string) {
   const found = parseYamlWithLocations(text)
-  if ('problems' in found) throw new Error(found.problems.map(({ says }) => says).join('; '))
+  if ('problems' in found) throw new Error(found.problems.map(({ message }) => message).join('; '))
   return { file: 'app.json', ...found }
 }
 
@@ -275,7 +275,7 @@ const pod = (cpus: number) => {
 }
 
 /** What can't be placed there, what is said about it, and what is close to that and can. */
-const placements: Readonly<Record<string, readonly [bad: object, says: string, fine: object]>> = {
+const placements: Readonly<Record<string, readonly [bad: object, message: string, fine: object]>> = {
   'more instances than racks': [
     { instances: 5, constraints: [['rack', 'UNIQUE']] },
     '5 instances need 5 different values of rack. The agents that they can use have 3.',
@@ -329,11 +329,11 @@ const placements: Readonly<Record<string, readonly [bad: object, says: string, f
   ],
 }
 
-test.each(Object.entries(placements))('%s: the app would wait forever', (_, [bad, says, fine]) => {
+test.each(Object.entries(placements))('%s: the app would wait forever', (_, [bad, message, fine]) => {
   const found = (definition: object) =>
     findingsOf({ ...good, ...definition }, racks).filter(({ rule }) => rule === 'no-agent-fits')
 
-  expect(found(bad)).toMatchObject([{ message: expect.stringContaining(says) }])
+  expect(found(bad)).toMatchObject([{ message: expect.stringContaining(message) }])
   expect(found(fine)).toEqual([])
 })
 
@@ -474,7 +474,7 @@ test('an exception counts for its rule, and for the apps in its group alone', ()
 
 const fixed = (file: string, text: string): string | undefined => {
   const source = parseDefinitions(file, text)
-  if ('problems' in source) throw new Error(source.problems[0]?.says)
+  if ('problems' in source) throw new Error(source.problems[0]?.message)
   return applyLintFixes(
     { file, text, encoding: 'utf-8', ...source },
     lintDefinitions({ file, ...source }, noLintExceptions).fixes,

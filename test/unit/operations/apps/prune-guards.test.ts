@@ -29,7 +29,7 @@ function prune(files: Readonly<Record<string, string>>, accept: readonly string[
   return planAppsApply(ctx, paths, flags).then(plan => applyConsent(plan, flags, whoami().user))
 }
 const deletedBy = (plan: DcosPlan): readonly string[] =>
-  listActions(plan).flatMap(action => (action.do === 'remove-app' ? action.id : []))
+  listActions(plan).flatMap(action => (action.type === 'remove-app' ? action.id : []))
 
 test.each([
   vault,

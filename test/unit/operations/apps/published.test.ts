@@ -31,7 +31,7 @@ const forms: Readonly<Record<string, (definition: object) => string>> = {
 
 const rulesIn = (file: string, text: string): readonly string[] => {
   const located = parseDefinitions(file, text)
-  if ('problems' in located) throw new Error(`${file}: ${located.problems[0]?.says}`)
+  if ('problems' in located) throw new Error(`${file}: ${located.problems[0]?.message}`)
   return lintDefinitions({ file, ...located }, noLintExceptions).findings.map(({ rule }) => rule)
 }
 
@@ -51,7 +51,7 @@ test('on a cluster that can run them all, no agent is missed', () => {
   const found = Object.values(shapes).flatMap(({ definition }) => {
     const source = { file: 'app.json', text: pretty(definition) }
     const located = parseDefinitions(source.file, source.text)
-    if ('problems' in located) throw new Error(located.problems[0]?.says)
+    if ('problems' in located) throw new Error(located.problems[0]?.message)
     return lintDefinitions({ ...source, ...located }, noLintExceptions, {
       agents,
       apps: [],

@@ -23,7 +23,7 @@ function plan(definition: object, exceptions?: string) {
 
 /** Returns the apps that the plan deploys. */
 const apply = async (definition: object, exceptions?: string) =>
-  listActions(await plan(definition, exceptions)).flatMap(action => (action.do === 'put-app' ? action.id : []))
+  listActions(await plan(definition, exceptions)).flatMap(action => (action.type === 'put-app' ? action.id : []))
 
 test.each([
   [{ ...site, instance: 3 }, /site\.json, line 4 \(\/shop\/site\): .* field instance; did you mean instances\?/],

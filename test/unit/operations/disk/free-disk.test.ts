@@ -26,7 +26,7 @@ import { scratch } from '../../../utils/scratch.ts'
 import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { containers, runs, UsedNode } from './used-node.ts'
 
-type FreeDisk = Extract<Action, { do: 'free-disk' }>
+type FreeDisk = Extract<Action, { type: 'free-disk' }>
 
 const stepContext: StepContext = {
   run: 'r',
@@ -44,7 +44,7 @@ async function planned(node: UsedNode) {
   const plan = planFreeDisk(ctx, await measureDisks(ctx, { names: ['a1'] }))
   if (!plan) throw new Error('nothing can be deleted')
   const actions = plan.stages.flatMap(({ parts }) =>
-    parts.flatMap(part => (part.kind === 'step' && part.action.do === 'free-disk' ? [part.action] : [])),
+    parts.flatMap(part => (part.kind === 'step' && part.action.type === 'free-disk' ? [part.action] : [])),
   )
   return { ctx, plan, actions: new Map(actions.map(action => [action.kind, action])) }
 }

@@ -33,7 +33,7 @@ async function plan(member: MemberWithFiles): Promise<DcosPlan> {
 
 async function perform({ ctx }: MemberWithFiles, { stages }: DcosPlan): Promise<unknown> {
   const part = stages[0]?.parts[0]
-  if (part?.kind !== 'step' || part.action.do !== 'free-disk') throw new Error('the plan deletes nothing')
+  if (part?.kind !== 'step' || part.action.type !== 'free-disk') throw new Error('the plan deletes nothing')
   return freeDiskHandler.perform(part.action, ctx, stepContext)
 }
 
@@ -200,7 +200,7 @@ async function diagnoseFullDisk(member: MemberWithFiles): Promise<string> {
     run: undefined,
     now: new Date(),
   })
-  return [cause?.says, ...(cause?.next ?? [])].join('\n')
+  return [cause?.message, ...(cause?.next ?? [])].join('\n')
 }
 
 test('status names the cure while old files are on the full disk, and only then', async () => {

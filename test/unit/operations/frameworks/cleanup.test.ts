@@ -104,12 +104,12 @@ describe('the steps on an agent', () => {
     log: () => {},
   }
   const of = { framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] }
-  const destroying: Extract<Action, { do: 'destroy-volumes' }> = {
-    do: 'destroy-volumes',
+  const destroying: Extract<Action, { type: 'destroy-volumes' }> = {
+    type: 'destroy-volumes',
     ...of,
     volumes: [{ id: 'volume-1', mib: 1024 }],
   }
-  const unreserving: Extract<Action, { do: 'unreserve' }> = { do: 'unreserve', ...of }
+  const unreserving: Extract<Action, { type: 'unreserve' }> = { type: 'unreserve', ...of }
   const others = reservedFor('spark-role', ['volume-1'])
 
   function leftBehind(): FakeContext {

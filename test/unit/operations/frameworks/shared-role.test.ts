@@ -64,8 +64,8 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
     async function cleanUp(name: string, ...volumeIds: string[]) {
       const plan = await planFrameworkCleanup(ctx, name, 'removed', volumeIds)
       for (const { action } of listSteps(plan).flatMap(each => [each, each])) {
-        if (action.do === 'destroy-volumes') await destroyVolumesHandler.perform(action, ctx, step)
-        if (action.do === 'unreserve') await unreserveHandler.perform(action, ctx, step)
+        if (action.type === 'destroy-volumes') await destroyVolumesHandler.perform(action, ctx, step)
+        if (action.type === 'unreserve') await unreserveHandler.perform(action, ctx, step)
       }
       return plan
     }
@@ -159,7 +159,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
 
       const plan = await cleanUp('/data/kafka')
 
-      expect([listSteps(plan).at(-1)?.action.do, left()]).toEqual(['delete-service-znodes', neighbours])
+      expect([listSteps(plan).at(-1)?.action.type, left()]).toEqual(['delete-service-znodes', neighbours])
     })
   })
 
@@ -221,7 +221,7 @@ describe('in a shared role', unless(ensembleUnavailable), () => {
       await expect(cleanUp('data')).rejects.toThrow("can't tell who made")
       const plan = await cleanUp('/data/kafka', 'none')
 
-      expect([listSteps(plan).at(-1)?.action.do, left()]).toEqual(['delete-service-znodes', theirs])
+      expect([listSteps(plan).at(-1)?.action.type, left()]).toEqual(['delete-service-znodes', theirs])
     })
 
     test('the role of a service is not its own once a stranger uses it', async () => {

@@ -52,7 +52,7 @@ async function refusal(flags?: PackageUpgradeFlags, app?: string): Promise<strin
 }
 async function deployment(flags?: PackageUpgradeFlags) {
   const step = parsePlan(await plan(flags)).stages.at(-1)?.parts[0]
-  if (step?.kind !== 'step' || step.action.do !== 'put-app') throw new Error('the last stage begins with put-app')
+  if (step?.kind !== 'step' || step.action.type !== 'put-app') throw new Error('the last stage begins with put-app')
   const args = [{ ...step.action, within: 0 }, cluster.ctx, contextOf()] as const
   return {
     look: () => actionHandlers['put-app'].probe(...args),
@@ -233,10 +233,10 @@ describe('it refuses', () => {
     [{ minDcosReleaseVersion: '2.2' }, 'needs DC/OS 2.2 or newer'],
     [{ manager: { packageName: 'kubernetes' } }, 'Only the package kubernetes can upgrade /kafka'],
     [{ marathon: { v2AppMustacheTemplate: btoa('{{service.password}}') } }, 'answered /package/render with 400'],
-  ])('a release with %j', async (fields, says) => {
+  ])('a release with %j', async (fields, message) => {
     changeNext(fields)
 
-    expect(await refusal()).toContain(says)
+    expect(await refusal()).toContain(message)
   })
 
   test.each([
@@ -244,8 +244,8 @@ describe('it refuses', () => {
     ['{"service": {"name": "other"}}', 'kafka would be renamed to other'],
     [`{"password": ${password}`, 'is not a JSON object'],
     ['[]', 'is not a JSON object'],
-  ])('the options %s', async (text, says) => {
-    expect(await refusal({ options: optionsFile(text) })).toContain(says)
+  ])('the options %s', async (text, message) => {
+    expect(await refusal({ options: optionsFile(text) })).toContain(message)
   })
 
   test("options that can't be read, or not twice", async () => {
@@ -308,7 +308,7 @@ describe('the deployment', () => {
     await cluster.put('/own', schedulerApp('own', { POD_COUNT: '3' }))
     const [action] = listSteps(await planAppsApply(cluster.ctx, [file], {}))
       .map(step => step.action)
-      .filter(each => each.do === 'put-app')
+      .filter(each => each.type === 'put-app')
     cluster.marathon.state.cancel = async () => undefined
     cluster.plans.deploy = { steps: ['COMPLETE'], errors: ["Field: 'PodSpec[name:node]'; Transition: '3' => '2'"] }
 
@@ -316,20 +316,20 @@ describe('the deployment', () => {
 
     await expect(performed).rejects.toThrow('the plan deploy has errors (PodSpec[name:node])')
     expect(
-      await plansCompleteCheck({ ask: 'plans-complete', app: '/own' }, cluster.ctx, contextOf().signal),
+      await plansCompleteCheck({ type: 'plans-complete', app: '/own' }, cluster.ctx, contextOf().signal),
     ).toMatchObject({
-      remedy: expect.stringMatching(/dcosctl node exec a1 -- curl -sS 127.0.0.21:31\d+\/v1\/plans\/deploy/),
+      suggestion: expect.stringMatching(/dcosctl node exec a1 -- curl -sS 127.0.0.21:31\d+\/v1\/plans\/deploy/),
     })
   })
 })
 
 describe('the plans of a service', () => {
-  const ask = () => plansCompleteCheck({ ask: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
+  const ask = () => plansCompleteCheck({ type: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
 
   test('are complete beside one that only a person starts', async () => {
     cluster.plans['backup-s3'] = { steps: ['WAITING'] }
 
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
   })
 
   const error = `Field: 'user'; Transition: 'a' => '${password}'; Message: 'not ${password}'; Fatal: false`
@@ -337,13 +337,13 @@ describe('the plans of a service', () => {
     ['deploy', { steps: ['COMPLETE', 'STARTING', 'PENDING'] }, 'waits for kafka-1:[broker] (STARTING), 1 of 3 done'],
     ['recovery', { steps: ['PENDING', 'PENDING'] }, 'waits for kafka-0:[broker] (PENDING), 0 of 2 done'],
     ['deploy', { steps: ['COMPLETE'], errors: [error, password] }, 'has errors (user, unnamed)'],
-  ])('are not complete while %s is %j', async (name, state, says) => {
+  ])('are not complete while %s is %j', async (name, state, message) => {
     cluster.plans[name] = state
 
     expect(await ask()).toMatchObject({
-      well: false,
-      saw: `the plan ${name} ${says}`,
-      remedy: `see the plan:  dcos kafka --name=kafka plan status ${name}`,
+      passed: false,
+      observed: `the plan ${name} ${message}`,
+      suggestion: `see the plan:  dcos kafka --name=kafka plan status ${name}`,
     })
   })
 

@@ -53,10 +53,10 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     signal: new AbortController().signal,
     log: () => {},
   })
-  async function actionFor(name: string): Promise<Extract<Action, { do: 'delete-service-znodes' }>> {
+  async function actionFor(name: string): Promise<Extract<Action, { type: 'delete-service-znodes' }>> {
     const { znodes } = await discoverFrameworks(ctx)
     const upTo = `0x${znodes.lastZxid.toString(16)}`
-    return { do: 'delete-service-znodes', framework: name, path: `/dcos-service-${name}`, upTo }
+    return { type: 'delete-service-znodes', framework: name, path: `/dcos-service-${name}`, upTo }
   }
 
   test('are listed with their number, size and age', async () => {

@@ -72,10 +72,10 @@ test.each([
   [{ 'tls-server-name': 'two words' }, 'is not a host name'],
   [{ 'tls-ca': '~/ca.pem' }, 'begins with a ~'],
   [{ 'digest-file': '/no/such/file' }, "can't be read"],
-])('%o is a mistake of usage', async (flags, says) => {
+])('%o is a mistake of usage', async (flags, message) => {
   await expect(parseZookeeperSecurityFlags(flags)).rejects.toMatchObject({
     code: 'USAGE',
-    message: expect.stringContaining(says),
+    message: expect.stringContaining(message),
   })
 })
 
@@ -99,14 +99,14 @@ describe('the port', () => {
   test.each([
     [['secureClientPort=2181'], undefined, /add to the cluster file/],
     [both, {}, /clientPort: 2281/],
-  ])('that does not fit the cluster file is not taken for an outage: %o', async (ports, tls, remedy) => {
+  ])('that does not fit the cluster file is not taken for an outage: %o', async (ports, tls, suggestion) => {
     const { ctx, logIn } = serverWith(...ports)
     await logIn()
     const file = { ...ctx.file, zookeeper: { ...ctx.file.zookeeper, tls } }
 
     const { next } = await thrownBy(ZookeeperUnaskableError, fetchZookeeperState({ ...ctx, file }, 'zk1'))
 
-    expect(next).toEqual([expect.stringMatching(remedy)])
+    expect(next).toEqual([expect.stringMatching(suggestion)])
   })
 })
 

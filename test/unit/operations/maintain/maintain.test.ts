@@ -87,27 +87,30 @@ function rolloutOf({ stages }: DcosPlan) {
 const firstLane = (planned: DcosPlan): string | undefined =>
   rolloutOf(planned)
     .lanes[0]?.parts.flatMap(flattenPart)
-    .map(part => (part.kind === 'step' ? part.action.do : part.check.ask))
+    .map(part => (part.kind === 'step' ? part.action.type : part.check.type))
     .join(' ')
 
 describe('gates', () => {
   const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
-    mayGoDownCheck({ ask: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, signal)
+    mayGoDownCheck({ type: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, signal)
 
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
-    expect(await canLose(withHealthy(2))).toMatchObject({ well: true })
-    expect(await canLose(withHealthy(1))).toMatchObject({ well: false, differences: [expect.stringContaining('/web')] })
+    expect(await canLose(withHealthy(2))).toMatchObject({ passed: true })
+    expect(await canLose(withHealthy(1))).toMatchObject({
+      passed: false,
+      differences: [expect.stringContaining('/web')],
+    })
   })
 
   test('an app that holds up an agent can be overridden, and the remedy says how', async () => {
-    expect(offersOverride((await canLose(cluster(['a1']))).remedy)).toBe(true)
+    expect(offersOverride((await canLose(cluster(['a1']))).suggestion)).toBe(true)
   })
 
   test('an app that has lost all its health since the plan is waited for, also at a lower capacity', async () => {
     const app = { healthChecks: [{}], tasksHealthy: 0, upgradeStrategy: { minimumHealthCapacity: 0.5 } }
     expect(await canLose(cluster(['a1', 'a2'], {}, app))).toMatchObject({
-      well: false,
+      passed: false,
       differences: ['app /web lacks 2', 'app /web lacks 1'],
     })
   })
@@ -117,37 +120,37 @@ describe('gates', () => {
     [undefined, true],
     [{ instances: 3, tasksRunning: 2 }, false],
     [{ instances: 3, tasksRunning: 3, tasksUnhealthy: 1 }, false],
-  ])('after an app of 4 has become %j, the next agent and the end of the run pass: %s', async (change, well) => {
+  ])('after an app of 4 has become %j, the next agent and the end of the run pass: %s', async (change, passed) => {
     const fake = cluster(['a1', 'a2', 'a3', 'a4'])
     const run = fakeRun(fake, await plan(fake))
     fake.marathon.apps = change ? fake.marathon.apps.map(app => ({ ...app, ...change })) : []
     for (const gate of ['agents/a1/can-lose-tasks', 'after/as-before'])
-      expect(await run.ask(gate)).toMatchObject({ well })
+      expect(await run.ask(gate)).toMatchObject({ passed })
   })
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
-    const check = { ask: 'may-go-down', node: 'a1', id: 'old-S9', endsAll: true } as const
+    const check = { type: 'may-go-down', node: 'a1', id: 'old-S9', endsAll: true } as const
     expect(await mayGoDownCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
-      well: false,
+      passed: false,
       differences: [expect.stringContaining('/web')],
     })
   })
 
   test('the end of a run names an agent that was replaced after its turn', async () => {
     const fake = cluster()
-    const check = listChecks(await plan(fake)).findLast(check => check.ask === 'as-before') ?? expect.unreachable()
+    const check = listChecks(await plan(fake)).findLast(check => check.type === 'as-before') ?? expect.unreachable()
     fake.agent('a1').id = 'new-S9'
     invalidateRequestCache(fake.ctx)
     const ask = (newIds: ReadonlyMap<string, string>) =>
       gateChecks['as-before'](check, fake.ctx, signal, false, { dropped: new Set(), held: new Set(), newIds })
 
-    expect(await ask(new Map())).toMatchObject({ well: true, warning: expect.stringContaining('other machines: a1') })
+    expect(await ask(new Map())).toMatchObject({ passed: true, warning: expect.stringContaining('other machines: a1') })
     expect(await ask(new Map([['a1', 'new-S9']]))).not.toHaveProperty('warning')
   })
 
   test('the end of a run names an app whose instances have gathered on one agent', async () => {
     const fake = cluster(['a1', 'a2'])
-    const check = listChecks(await plan(fake)).find(check => check.ask === 'as-before') ?? expect.unreachable()
+    const check = listChecks(await plan(fake)).find(check => check.type === 'as-before') ?? expect.unreachable()
     expect(await gateChecks['as-before'](check, fake.ctx, signal)).not.toHaveProperty('warning')
     for (const framework of fake.frameworks) framework.tasks = tasksOn(fake, ['a1', 'a1'])
     expect((await gateChecks['as-before'](check, fake.ctx, signal)).warning).toContain(
@@ -158,33 +161,33 @@ describe('gates', () => {
   test('instances on disconnected agents are no reserve, and such an agent has nothing to lose', async () => {
     const fake = cluster(['a1', 'a2'], {}, { upgradeStrategy: { minimumHealthCapacity: 0.5 } })
     fake.agent('a2').active = false
-    expect(await canLose(fake)).toMatchObject({ well: false })
-    expect(await canLose(fake, 'a2')).toMatchObject({ well: true })
+    expect(await canLose(fake)).toMatchObject({ passed: false })
+    expect(await canLose(fake, 'a2')).toMatchObject({ passed: true })
   })
 
   test("an agent with a task of an SDK service waits for the service's plans", async () => {
-    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ passed: false, observed: 'it recovers', expected: '' })
     const fake = clusterWithKafka()
-    expect(await canLose(fake)).toMatchObject({ well: false, saw: 'in kafka, it recovers' })
-    expect(await canLose(fake, 'a3')).toMatchObject({ well: true })
+    expect(await canLose(fake)).toMatchObject({ passed: false, observed: 'in kafka, it recovers' })
+    expect(await canLose(fake, 'a3')).toMatchObject({ passed: true })
   })
 
   test('so does the end of its turn', async () => {
-    const plans = vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: true, saw: '', wanted: '' })
+    const plans = vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ passed: true, observed: '', expected: '' })
     const fake = clusterWithKafka()
     const run = fakeRun(fake, await plan(fake))
     await run.ask('agents/a1/can-lose-tasks')
-    plans.mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
-    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ well: false, saw: 'in kafka, it recovers' })
-    expect(await run.ask('agents/a3/tasks-return')).toMatchObject({ well: true })
+    plans.mockResolvedValue({ passed: false, observed: 'it recovers', expected: '' })
+    expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: false, observed: 'in kafka, it recovers' })
+    expect(await run.ask('agents/a3/tasks-return')).toMatchObject({ passed: true })
   })
 
   test('the override of an app does not hide an SDK service that recovers', async () => {
-    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: false, saw: 'it recovers', wanted: '' })
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ passed: false, observed: 'it recovers', expected: '' })
     const fake = clusterWithKafka()
     fake.frameworks.push({ id: 'G', name: 'batch', roles: [], connected: true, tasks: tasksOn(fake, ['a1']) })
     expect(await canLose(fake)).toMatchObject({
-      well: false,
+      passed: false,
       differences: [expect.stringContaining('batch'), expect.stringContaining('in kafka')],
     })
   })
@@ -192,7 +195,10 @@ describe('gates', () => {
   test('an agent that a new leader still waits for is not taken for one without tasks', async () => {
     const fake = cluster()
     Object.assign(fake.agent('a1'), { active: false, awaited: true })
-    expect(await canLose(fake)).toMatchObject({ well: false, saw: expect.stringContaining('its tasks are unknown') })
+    expect(await canLose(fake)).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('its tasks are unknown'),
+    })
   })
 
   test.each([
@@ -201,15 +207,15 @@ describe('gates', () => {
   ])('an agent whose state has changed since the plan does not begin: %s, %s', async (deactivated, finding) => {
     const fake = cluster()
     fake.agent('a1').deactivated = deactivated
-    const check = listChecks(await plan(fake)).find(check => check.ask === 'may-go-down') ?? expect.unreachable()
+    const check = listChecks(await plan(fake)).find(check => check.type === 'may-go-down') ?? expect.unreachable()
     const ask = (isRetry = false) => mayGoDownCheck(check, fake.ctx, signal, isRetry)
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
 
     fake.agent('a1').deactivated = !deactivated
     invalidateRequestCache(fake.ctx)
 
-    expect(await ask()).toMatchObject({ well: false, saw: expect.stringContaining(finding) })
-    expect(await ask(true)).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: false, observed: expect.stringContaining(finding) })
+    expect(await ask(true)).toMatchObject({ passed: true })
   })
 
   test.each([
@@ -217,36 +223,36 @@ describe('gates', () => {
     ['20.10.7', '20.10.7', true],
     ['19.03.13', '20.10.7', false],
     ['19.03.13', '', false],
-  ])('Docker from %j to %j passes: %s', async (before, after, well) => {
+  ])('Docker from %j to %j passes: %s', async (before, after, passed) => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { Docker: after }
-    const check = { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: { Docker: before } } as const
-    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ well })
+    const check = { type: 'docker-supported', node: 'a1', version: '2.1.1', before: { Docker: before } } as const
+    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ passed })
   })
 
   test.each([
     ['17.12.1-ce', true],
     ['26.1.4', false],
-  ])('on DC/OS 1.12, a new Docker %s passes: %s', async (after, well) => {
+  ])('on DC/OS 1.12, a new Docker %s passes: %s', async (after, passed) => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { Docker: after }
-    const check = { ask: 'docker-supported', node: 'a1', version: '1.12.5', before: { Docker: '17.06.2-ce' } } as const
-    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ well })
+    const check = { type: 'docker-supported', node: 'a1', version: '1.12.5', before: { Docker: '17.06.2-ce' } } as const
+    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ passed })
   })
 
   test('a host whose boot does not start what it needs would not come back', async () => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { needs: 'docker.service' }
-    expect(await survivesRebootCheck({ ask: 'survives-reboot', nodes: ['a1'] }, ctx, signal)).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('docker'),
+    expect(await survivesRebootCheck({ type: 'survives-reboot', nodes: ['a1'] }, ctx, signal)).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('docker'),
     })
   })
 
   test('an agent that a standby master can no longer reach does not pass', async () => {
     const { ctx, node } = cluster()
-    const ask = () => mastersReachAgentCheck({ ask: 'masters-reach-agent', node: 'a1' }, ctx, signal)
-    expect(await ask()).toMatchObject({ well: true })
+    const ask = () => mastersReachAgentCheck({ type: 'masters-reach-agent', node: 'a1' }, ctx, signal)
+    expect(await ask()).toMatchObject({ passed: true })
     const { host } = node('m3')
     const run = host.run.bind(host)
     const refuse = (base64: string) => btoa(atob(base64).replace('5051: open', '5051: Connection refused'))
@@ -255,39 +261,39 @@ describe('gates', () => {
       return { ...result, stdout: result.stdout.replaceAll(/[A-Za-z\d+/]{24,}=*/g, refuse) }
     }
 
-    expect(await ask()).toMatchObject({ well: false, saw: "m3 can't connect to port 5051 of a1: refused" })
+    expect(await ask()).toMatchObject({ passed: false, observed: "m3 can't connect to port 5051 of a1: refused" })
 
     for (const master of ['m1', 'm2', 'm3']) node(master).host.run = () => Promise.reject(new Error('no answer'))
-    expect(await ask()).toMatchObject({ well: false, unknown: true })
+    expect(await ask()).toMatchObject({ passed: false, unknown: true })
   })
 
   test('a machine that has lost the mount of its data is not the same', async () => {
     const { ctx, node } = cluster()
     const ask = (run: string) =>
-      sameMachineCheck({ ask: 'same-machine', node: 'a1' }, ctx, signal, false, { run } as never)
+      sameMachineCheck({ type: 'same-machine', node: 'a1' }, ctx, signal, false, { run } as never)
     node('a1').bootSays = { data: 'xfs /srv srv.mount /srv/mesos', mount: '/srv xfs rw /dev/sdb 1-2' }
     await noteMachineState(ctx, 'a1', { run: 'this' } as never)
-    expect(await ask('this')).toMatchObject({ well: true })
+    expect(await ask('this')).toMatchObject({ passed: true })
 
     node('a1').bootSays = {}
 
-    expect(await ask('this')).toMatchObject({ well: false, saw: 'after its boot, /srv is no longer mounted' })
-    expect(await ask('another')).toMatchObject({ well: true })
+    expect(await ask('this')).toMatchObject({ passed: false, observed: 'after its boot, /srv is no longer mounted' })
+    expect(await ask('another')).toMatchObject({ passed: true })
   })
 
   test('an agent that Mesos has listed all along is back only once it answers', async () => {
     const { ctx, node, agent } = cluster()
     const ask = () =>
       gateChecks['agent-registered'](
-        { ask: 'agent-registered', node: 'a1', id: agent('a1').id, asksAgent: true },
+        { type: 'agent-registered', node: 'a1', id: agent('a1').id, asksAgent: true },
         ctx,
         signal,
       )
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
     node('a1').flags = undefined
-    expect(await ask()).toMatchObject({ well: false })
+    expect(await ask()).toMatchObject({ passed: false })
     vi.spyOn(node('a1').host, 'http').mockResolvedValue({ status: 503, headers: {}, body: Buffer.alloc(0) })
-    expect(await ask()).toMatchObject({ well: false })
+    expect(await ask()).toMatchObject({ passed: false })
   })
 
   test('a partition lags unless each replica is in sync and its broker is registered', () => {
@@ -322,7 +328,7 @@ describe('the plan', () => {
   })
 
   test("asks whether an app would stop Marathon's launches", async () => {
-    expect(listChecks(await plan(cluster()))).toContainEqual({ ask: 'group-by-has-number' })
+    expect(listChecks(await plan(cluster()))).toContainEqual({ type: 'group-by-has-number' })
   })
 
   test('checks the Docker of a master after its boot', async () => {
@@ -378,7 +384,7 @@ describe('the plan', () => {
     const lane = { rolling: rolloutOf(quickPlan).id, node: 'a1' }
     const events = [
       { event: 'run-started', run: 'r1', plan: quickPlan, by: { user: 'ann', host: 'control', pid: 1, token: 1 } },
-      { event: 'lane-started', because: '', ...lane },
+      { event: 'lane-started', reason: '', ...lane },
       { event: 'lane-finished', ...lane },
     ] as const
     vi.spyOn(journalFile, 'readJournal').mockResolvedValue(
@@ -491,7 +497,7 @@ describe('the next agent', () => {
   })
 
   test('shares no SDK service with one whose tasks have ended', async () => {
-    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ well: true, saw: '', wanted: '' })
+    vi.spyOn(sdk, 'plansCompleteCheck').mockResolvedValue({ passed: true, observed: '', expected: '' })
     const fake = clusterWithKafka()
     const planned = await plan(fake)
     const run = fakeRun(fake, planned)
@@ -563,7 +569,7 @@ describe('a reboot', () => {
       },
     }
     const reboot = ({ attempt = 1, onlyIfNeeded = false } = {}) =>
-      rebootNodeHandler.perform({ do: 'reboot-node', node: 'a1', onlyIfNeeded, timeLimit: 0 }, ctx, {
+      rebootNodeHandler.perform({ type: 'reboot-node', node: 'a1', onlyIfNeeded, timeLimit: 0 }, ctx, {
         ...context,
         attempt,
       })
@@ -650,9 +656,9 @@ describe('a member', () => {
 
   test('is asked for a broker in its own turn, since one may have started after the plan', async () => {
     const { ensemble, planned } = await planMembers()
-    const check = listChecks(planned).find(check => check.ask === 'kafka-in-sync') ?? expect.unreachable()
+    const check = listChecks(planned).find(check => check.type === 'kafka-in-sync') ?? expect.unreachable()
     const ask = () => gateChecks['kafka-in-sync'](check, ensemble.ctx, signal)
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
 
     const withBroker = { exit: 0, stdout: printBootFacts('boot', { broker: 'yes' }), stderr: '' }
     for (const id of [1, 2, 3]) ensemble.member(id).answer = () => withBroker

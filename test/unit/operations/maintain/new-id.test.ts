@@ -28,26 +28,26 @@ async function afterBoot() {
   const oldId = a1.id
   Object.assign(a1, { id: 'new-S7', placement: { resources: { mem: 2040 } } })
   invalidateRequestCache(fake.ctx)
-  const lastCheck = listChecks(plan).findLast(check => check.ask === 'machine-registered') ?? expect.unreachable()
+  const lastCheck = listChecks(plan).findLast(check => check.type === 'machine-registered') ?? expect.unreachable()
   return { fake, a1, oldId, plan, ask: () => askCheck(lastCheck, fake.ctx) }
 }
 
 test('with its volumes, a new id is a warning that says what has changed, and no later check objects', async () => {
   const { fake, plan, ask } = await afterBoot()
   expect(await ask()).toMatchObject({
-    well: true,
+    passed: true,
     warning: 'a1 has the new id new-S7, since it has 2040 MB of memory instead of 2048',
   })
-  for (const check of listChecks(plan).filter(({ ask }) => ask === 'as-before'))
-    expect(await askCheck(check, fake.ctx)).toMatchObject({ well: true })
+  for (const check of listChecks(plan).filter(({ type }) => type === 'as-before'))
+    expect(await askCheck(check, fake.ctx)).toMatchObject({ passed: true })
   expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toEqual([])
 })
 
 test('without them, the run pauses', async () => {
   const { a1, ask } = await afterBoot()
   a1.reserved = []
-  const { well, saw, remedy } = await ask()
-  expect([well, saw, offersOverride(remedy)]).toEqual([
+  const { passed, observed, suggestion } = await ask()
+  expect([passed, observed, offersOverride(suggestion)]).toEqual([
     false,
     'a1 has the new id new-S7, and lacks the volume data-1',
     true,
@@ -58,12 +58,12 @@ test('the old id, which Mesos still lists, is not taken for the agent', async ()
   const { fake, a1, oldId, ask } = await afterBoot()
   a1.id = oldId
   fake.node('a1').idOnDisk = ''
-  expect(await ask()).toMatchObject({ well: false })
+  expect(await ask()).toMatchObject({ passed: false })
 })
 
 test('steps go to the new id', async () => {
   const { fake, a1, oldId } = await afterBoot()
-  await deactivateAgentHandler.perform({ do: 'deactivate-agent', node: 'a1', id: oldId }, fake.ctx, {} as StepContext)
+  await deactivateAgentHandler.perform({ type: 'deactivate-agent', node: 'a1', id: oldId }, fake.ctx, {} as StepContext)
   expect(a1.deactivated).toBe(true)
 })
 

@@ -35,8 +35,8 @@ test.each([
   [{ name: `${top}/x`, type: 'block-device' }, 'is no file or folder'],
   [{ name: 'other/x' }, 'does not hold exactly one folder'],
   [{ name: `${top}/lib/zookeeper-3.8.6.jar` }, 'holds 3.9.5 and 3.8.6, not 3.9.5'],
-] as const)('the entry %j is refused', async (entry, says) => {
-  await expect(load(await archiveOf('3.9.5', [entry]))).rejects.toThrow(says)
+] as const)('the entry %j is refused', async (entry, message) => {
+  await expect(load(await archiveOf('3.9.5', [entry]))).rejects.toThrow(message)
 })
 
 test('what is not the binary release of this version is refused with the name of the right file', async () => {
@@ -126,10 +126,10 @@ test.each([
   [{ to: '3.9.5', installCommand: 'curl https://ann:sesame@mirror.example/x' }, 'has a password in a URL'],
   [{ to: '3.9.5', installCommand: 'true\rrm x' }, 'invisible characters'],
   [{ to: '3.9.5', installCommand: ' ' }, 'is empty'],
-])('the flags %j are refused', (flags, says) => {
+])('the flags %j are refused', (flags, message) => {
   const parse = () => parseUpgradeRequest(fakeEnsemble().ctx.file, flags)
 
-  expect(parse).toThrow(says)
+  expect(parse).toThrow(message)
   expect(parse).not.toThrow('sesame')
 })
 

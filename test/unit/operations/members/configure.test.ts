@@ -142,14 +142,14 @@ describe('the plan', () => {
     const changes = [{ key: 'initLimit', from: null, to: '20' }]
     const ask = () =>
       gateChecks['member-has-settings'](
-        { ask: 'member-has-settings', node: 'zk1', changes },
+        { type: 'member-has-settings', node: 'zk1', changes },
         ctx,
         new AbortController().signal,
       )
 
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
     append('initLimit=7')
-    expect(await ask()).toMatchObject({ well: false, saw: 'initLimit is 7' })
+    expect(await ask()).toMatchObject({ passed: false, observed: 'initLimit is 7' })
   })
 })
 

@@ -40,12 +40,12 @@ async function server(version: string, { options = [] as string[] } = {}) {
   async function check(to: string, isFromArchive = true) {
     const side = (of: string) => ({ version: of, folder: `${home}/.dcosctl/${of}` })
     const programs = { home, isLink: false, from: side(version), to: side(to) }
-    const { well, saw } = await membersCanUpgradeCheck(
-      { ask: 'members-can-upgrade', to, members: [{ node: 'zk1', ...(isFromArchive && { programs }) }] },
+    const { passed, observed } = await membersCanUpgradeCheck(
+      { type: 'members-can-upgrade', to, members: [{ node: 'zk1', ...(isFromArchive && { programs }) }] },
       { ...ctx, hosts: { ...ctx.hosts, host: async () => ({ ...fake, run }) } },
       new AbortController().signal,
     )
-    return well ? 'ready' : saw
+    return passed ? 'ready' : observed
   }
   return { folder, home, check }
 }

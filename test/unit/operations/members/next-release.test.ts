@@ -28,8 +28,8 @@ function ensemble(nextVersionOfZk2: string) {
   fake.member(2).nextVersion = nextVersionOfZk2
   const store = createDirectoryStore(scratch())
   const ctx = { ...fake.ctx, store: async () => store }
-  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) =>
-    gateChecks[check.ask](check, ctx, new AbortController().signal)
+  const ask = <A extends Check['type']>(check: Extract<Check, { type: A }>) =>
+    gateChecks[check.type](check, ctx, new AbortController().signal)
   const check = async () =>
     (await runHealthChecks(ctx, selectHealthChecks('next-release', false, false, 'zookeeper')))[0]
   return { ...fake, ctx, ask, check }
@@ -42,7 +42,7 @@ async function listRestoreNotes(ctx: ClusterContext): Promise<readonly string[]>
 }
 
 const patching = { names: all, command: 'true', reboot: 'never', reason: 'r' } as const
-const keepsRelease = { ask: 'keeps-release', node: 'zk2' } as const
+const keepsRelease = { type: 'keeps-release', node: 'zk2' } as const
 
 describe.each(['3.8.6', '3.9.4', '3.10.0'])('a next start with %s after 3.9.5', nextVersion => {
   const text = `zk2: 3.9.5 now, ${nextVersion} at its next start`
@@ -63,15 +63,15 @@ describe.each(['3.8.6', '3.9.4', '3.10.0'])('a next start with %s after 3.9.5', 
   test('pauses a run before the stop, unless just that release was accepted', async () => {
     const { ask } = ensemble(nextVersion)
 
-    expect(await ask(keepsRelease)).toMatchObject({ well: false, saw: text, isFinal: true })
-    expect(await ask({ ...keepsRelease, accepted: '3.7.2' })).toMatchObject({ well: false })
-    expect(await ask({ ...keepsRelease, accepted: nextVersion })).toMatchObject({ well: true })
+    expect(await ask(keepsRelease)).toMatchObject({ passed: false, observed: text, isFinal: true })
+    expect(await ask({ ...keepsRelease, accepted: '3.7.2' })).toMatchObject({ passed: false })
+    expect(await ask({ ...keepsRelease, accepted: nextVersion })).toMatchObject({ passed: true })
   })
 
   test('is a warning of `check`, and of a restore', async () => {
     const { ctx, check } = ensemble(nextVersion)
 
-    expect(await check()).toMatchObject({ healthy: false, severity: 'warning', saw: text })
+    expect(await check()).toMatchObject({ healthy: false, severity: 'warning', observed: text })
     expect(await listRestoreNotes(ctx)).toEqual([`Warning: ${text}.`])
   })
 
@@ -83,7 +83,7 @@ describe.each(['3.8.6', '3.9.4', '3.10.0'])('a next start with %s after 3.9.5', 
 
     expect(listMissingAcceptances(plan)).toEqual([])
     expect(plan.notes.map(getNoteText)).toContain(`Warning: zk2: ${warning}.`)
-    expect(await ask(keepsRelease)).toMatchObject({ well: true, warning })
+    expect(await ask(keepsRelease)).toMatchObject({ passed: true, warning })
   })
 })
 
@@ -93,7 +93,7 @@ test('a newer patch release is only a note', async () => {
 
   expect(listMissingAcceptances(plan)).toEqual([])
   expect(plan.notes.map(getNoteText)).toContain('zk2: 3.9.5 now, 3.9.10 at its next start.')
-  expect(await ask(keepsRelease)).toEqual({ well: true, saw: expect.any(String), wanted: expect.any(String) })
+  expect(await ask(keepsRelease)).toEqual({ passed: true, observed: expect.any(String), expected: expect.any(String) })
   expect(await check()).toMatchObject({ severity: 'note' })
 })
 
@@ -104,30 +104,30 @@ test('a release that stays is not mentioned, and one that is unknown is', async 
 
   member(2).answer = script => (script === findServerJarScript ? { exit: 1, stdout: '', stderr: 'no' } : undefined)
   const unknown = expect.stringContaining("can't tell the release of its next start")
-  expect(await check()).toMatchObject({ healthy: false, saw: unknown })
-  expect(await ask(keepsRelease)).toMatchObject({ well: true, warning: unknown })
+  expect(await check()).toMatchObject({ healthy: false, observed: unknown })
+  expect(await ask(keepsRelease)).toMatchObject({ passed: true, warning: unknown })
   expect((await planMemberRestart(ctx, all, { reason: 'r' })).notes.map(getNoteText)).toContainEqual(unknown)
 })
 
 test('an upgrade pauses if a member that it has done would go back', async () => {
   const { ask, member } = ensemble('3.9.5')
-  const lasts = { ask: 'upgrade-lasts', members: all, version: '3.9.5' } as const
+  const lasts = { type: 'upgrade-lasts', members: all, version: '3.9.5' } as const
   // Its package is installed already.
   Object.assign(member(1), { version: '3.8.6', nextVersion: '3.9.5' })
-  expect(await ask(lasts)).toEqual({ well: true, saw: expect.any(String), wanted: expect.any(String) })
+  expect(await ask(lasts)).toEqual({ passed: true, observed: expect.any(String), expected: expect.any(String) })
 
   member(2).nextVersion = '3.8.6'
-  expect(await ask(lasts)).toMatchObject({ well: false, saw: 'zk2: 3.9.5 now, 3.8.6 at its next start' })
-  expect(await ask({ ...lasts, onlyReports: true })).toMatchObject({ well: true, warning: expect.any(String) })
+  expect(await ask(lasts)).toMatchObject({ passed: false, observed: 'zk2: 3.9.5 now, 3.8.6 at its next start' })
+  expect(await ask({ ...lasts, onlyReports: true })).toMatchObject({ passed: true, warning: expect.any(String) })
 })
 
 test('a maintenance pauses after the first member that its command has downgraded', async () => {
   const { ctx, ask } = ensemble('3.9.5')
   const checks = listChecks(await planMemberMaintenance(ctx, patching))
 
-  expect(checks).toContainEqual({ ask: 'not-downgraded', node: 'zk2', version: '3.9.5' })
-  expect(await ask({ ask: 'not-downgraded', node: 'zk2', version: '3.8.6' })).toMatchObject({ well: true })
-  expect(await ask({ ask: 'not-downgraded', node: 'zk2', version: '3.9.7' })).toMatchObject({ well: false })
+  expect(checks).toContainEqual({ type: 'not-downgraded', node: 'zk2', version: '3.9.5' })
+  expect(await ask({ type: 'not-downgraded', node: 'zk2', version: '3.8.6' })).toMatchObject({ passed: true })
+  expect(await ask({ type: 'not-downgraded', node: 'zk2', version: '3.9.7' })).toMatchObject({ passed: false })
 })
 
 test('a trial fails if the copy serves with a release that the plan does not have', () => {

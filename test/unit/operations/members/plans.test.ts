@@ -71,8 +71,8 @@ function ensemble(version = '3.8.6', size = 3, voters = size) {
     return host
   })
   const ctx = { ...fake.ctx, store: async () => store }
-  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) =>
-    gateChecks[check.ask](check, ctx, new AbortController().signal)
+  const ask = <A extends Check['type']>(check: Extract<Check, { type: A }>) =>
+    gateChecks[check.type](check, ctx, new AbortController().signal)
   const host = (id: number) => hosts[id - 1] ?? expect.unreachable()
   return { ...fake, ctx, ask, host }
 }
@@ -133,31 +133,31 @@ describe('the next member', () => {
 })
 
 describe('a member', () => {
-  const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false } as const
+  const canStop = { type: 'member-can-stop', node: 'zk2', isOutageAccepted: false } as const
 
   test('may stop while the others are well, also if it is down itself', async () => {
     const { ask, member } = ensemble()
 
-    expect(await ask(canStop)).toMatchObject({ well: true })
+    expect(await ask(canStop)).toMatchObject({ passed: true })
     member(2).process = undefined
-    expect(await ask(canStop)).toMatchObject({ well: true })
+    expect(await ask(canStop)).toMatchObject({ passed: true })
   })
 
   test.each([
     [{ process: undefined }, 'zk3 is not in the quorum'],
     [{ zxid: '0x100000004' }, 'zk3 has not caught up'],
     [{ znodes: 11 }, 'zk3'],
-  ])('may not stop while another has %j', async (trouble, saw) => {
+  ])('may not stop while another has %j', async (trouble, observed) => {
     const { ask, member } = ensemble()
     Object.assign(member(3), trouble)
 
-    expect(await ask(canStop)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
+    expect(await ask(canStop)).toMatchObject({ passed: false, observed: expect.stringContaining(observed) })
   })
 
   test('that is down may be repaired beside another one, but not upgraded', async () => {
     const { ask, member } = ensemble('3.8.6', 5)
     const always = { ...canStop, mayBeDown: true } as const
-    const verdicts = () => Promise.all([canStop, always].map(async check => (await ask(check)).well))
+    const verdicts = () => Promise.all([canStop, always].map(async check => (await ask(check)).passed))
 
     member(3).process = undefined
     expect(await verdicts()).toEqual([false, false])
@@ -176,14 +176,17 @@ describe('a member', () => {
 
     setModes('looking', 'looking')
     vi.mocked(pause).mockImplementationOnce(async () => setModes('leader', 'follower'))
-    expect(await ask(always)).toMatchObject({ well: false, saw: expect.stringContaining('zk3 is not in the quorum') })
+    expect(await ask(always)).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('zk3 is not in the quorum'),
+    })
 
     setModes('looking', 'looking')
     vi.mocked(pause).mockImplementationOnce(async () => {
       const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 11_000)
       onTestFinished(() => now.mockRestore())
     })
-    expect(await ask(always)).toMatchObject({ well: true, saw: 'zk2 does not serve anyway' })
+    expect(await ask(always)).toMatchObject({ passed: true, observed: 'zk2 does not serve anyway' })
   })
 
   test('that outweighs the others stops only if the outage is accepted', async () => {
@@ -191,8 +194,8 @@ describe('a member', () => {
     for (const id of [1, 2, 3]) member(id).files['/etc/zoo.cfg'] += '\ngroup.1=1:2:3\nweight.2=5'
     await logIn()
 
-    expect(await ask(canStop)).toMatchObject({ well: false, saw: 'without zk2, there is no quorum' })
-    expect(await ask({ ...canStop, isOutageAccepted: true })).toMatchObject({ well: true })
+    expect(await ask(canStop)).toMatchObject({ passed: false, observed: 'without zk2, there is no quorum' })
+    expect(await ask({ ...canStop, isOutageAccepted: true })).toMatchObject({ passed: true })
     await expect(planMemberRestart(ctx, ['zk1', 'zk2'], { reason: 'x' }, 'ann')).rejects.toThrow(
       'Without zk2 there is no quorum',
     )
@@ -205,13 +208,13 @@ describe('a member', () => {
     [{ mode: 'standalone' }, 'zk2 runs standalone'],
     [{ zxid: '0x100000004' }, 'zk2 has not caught up'],
     [{ znodes: 3 }, 'zk2'],
-  ])('is not done with %j', async (trouble, saw) => {
+  ])('is not done with %j', async (trouble, observed) => {
     const { ask, member } = ensemble('3.9.5')
-    const serves = { ask: 'members-serve', members: ['zk2'], version: '3.9.5' } as const
+    const serves = { type: 'members-serve', members: ['zk2'], version: '3.9.5' } as const
 
-    expect(await ask(serves)).toMatchObject({ well: true })
+    expect(await ask(serves)).toMatchObject({ passed: true })
     Object.assign(member(2), trouble)
-    expect(await ask(serves)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
+    expect(await ask(serves)).toMatchObject({ passed: false, observed: expect.stringContaining(observed) })
   })
 })
 
@@ -240,11 +243,11 @@ test('a restart accepts any version afterwards, and waits for no quorum if there
   )
   expect(JSON.stringify(parsePlan(await plan()))).toMatch(/"mayBeDown":true.*"unlessNoneServes":true/)
 
-  const serves = { ask: 'members-serve', members: ['zk2'], unlessNoneServes: true } as const
-  expect(await ask(serves)).toMatchObject({ well: true })
+  const serves = { type: 'members-serve', members: ['zk2'], unlessNoneServes: true } as const
+  expect(await ask(serves)).toMatchObject({ passed: true })
   Object.assign(member(1), { mode: 'leader' })
   member(3).process = usualProcess
-  expect(await ask(serves)).toMatchObject({ well: false })
+  expect(await ask(serves)).toMatchObject({ passed: false })
 })
 
 test('a restart brings a quorum back beside a host that is off', async () => {
@@ -253,15 +256,15 @@ test('a restart brings a quorum back beside a host that is off', async () => {
     name === 'zk3' ? Promise.reject(new NodeUnreachableError(name, { what: 'no route' })) : whole.hosts.host(name)
   const ctx = { ...whole, hosts: { ...whole.hosts, host } }
   const serves = (node: string) =>
-    gateChecks['members-serve']({ ask: 'members-serve', members: [node], unlessNoneServes: true }, ctx, signal)
+    gateChecks['members-serve']({ type: 'members-serve', members: [node], unlessNoneServes: true }, ctx, signal)
   for (const id of [1, 2]) member(id).process = undefined
 
   expect(JSON.stringify(await planMemberRestart(ctx, ['zk1', 'zk2'], { reason: 'x' }, 'ann'))).toContain(
     'unlessNoneServes',
   )
   Object.assign(member(1), { process: usualProcess, mode: 'looking' })
-  expect(await serves('zk1')).toMatchObject({ well: true })
-  expect(await serves('zk3')).toMatchObject({ well: false })
+  expect(await serves('zk1')).toMatchObject({ passed: true })
+  expect(await serves('zk3')).toMatchObject({ passed: false })
 })
 
 describe('a member is not taken for down', () => {
@@ -271,8 +274,8 @@ describe('a member is not taken for down', () => {
     let asked = 0
     Object.defineProperty(member(2), 'mode', { get: () => (++asked === missing ? 'looking' : 'follower') })
 
-    const canStop = { ask: 'member-can-stop', node: 'zk2', isOutageAccepted: false, mayBeDown: true } as const
-    expect(await ask(canStop)).toMatchObject({ well: false })
+    const canStop = { type: 'member-can-stop', node: 'zk2', isOutageAccepted: false, mayBeDown: true } as const
+    expect(await ask(canStop)).toMatchObject({ passed: false })
   })
 
   test('during an election, by a plan or by a trial', async () => {
@@ -287,7 +290,9 @@ describe('a member is not taken for down', () => {
     expect(lanesOf(plan)).toEqual(['zk2: release can-lead files-complete can-stop restart serves same'])
 
     setModes('looking', 'looking', 'looking')
-    expect((await ask({ ask: 'members-can-start', members: [{ node: 'zk2' }] })).saw).not.toContain('does not serve')
+    expect((await ask({ type: 'members-can-start', members: [{ node: 'zk2' }] })).observed).not.toContain(
+      'does not serve',
+    )
   })
 })
 
@@ -305,9 +310,9 @@ describe('the trial start of a restart', () => {
       'zk3: release can-lead files-complete can-stop restart serves',
       'zk2: trial release can-lead files-complete can-stop restart serves same',
     ])
-    expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({
-      well: true,
-      saw: 'not tried on zk3: it does not serve anyway',
+    expect(await ask({ type: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({
+      passed: true,
+      observed: 'not tried on zk3: it does not serve anyway',
     })
   })
 
@@ -341,7 +346,7 @@ describe('the trial start of a restart', () => {
       expect.stringMatching(/on zk2: it has .* free in \/var\/tmp/),
       expect.stringMatching(/on zk3: it allows no namespaces/),
     ])
-    expect(await ask({ ask: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({ well: false })
+    expect(await ask({ type: 'members-can-start', members: [{ node: 'zk3' }] })).toMatchObject({ passed: false })
   })
 })
 
@@ -376,19 +381,19 @@ test.each(['standalone', 'leader'])('a single server in mode %s that comes back 
   Object.assign(member(1), { mode, zxid: '0xd7' })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
   const last = listRollingParts(plan)[0]?.lanes[0]?.parts.at(-3)
-  const check = { ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' } as const
+  const check = { type: 'server-kept-data', node: 'zk1', zxid: '0xd7' } as const
 
   expect(last).toMatchObject({ check })
-  expect(await ask(check)).toMatchObject({ well: true })
+  expect(await ask(check)).toMatchObject({ passed: true })
   member(1).zxid = '0x6'
-  expect(await ask(check)).toMatchObject({ well: false, saw: 'it has started without its data, at zxid 0x6' })
+  expect(await ask(check)).toMatchObject({ passed: false, observed: 'it has started without its data, at zxid 0x6' })
 })
 
 test('a single server that comes back empty is stopped, and the pause prints the restore', async () => {
   const { ctx, ask, member } = ensemble('3.8.6', 1)
   Object.assign(member(1), { mode: 'standalone', zxid: '0xd7' })
   const plan = await planMemberRestart(ctx, ['zk1'], { reason: 'x', accept: ['outage'] }, 'ann')
-  const action = { do: 'stop-empty-server', node: 'zk1', zxid: '0xd7' } as const
+  const action = { type: 'stop-empty-server', node: 'zk1', zxid: '0xd7' } as const
   const scripts: string[] = []
   member(1).answer = script => void scripts.push(script)
   const perform = () => stopEmptyServerHandler.perform(action, ctx, { log: () => {} } as never)
@@ -400,7 +405,7 @@ test('a single server that comes back empty is stopped, and the pause prints the
   await perform()
   expect(scripts.map(script => script.trim().split('\n').at(-1))).toEqual([expect.stringMatching(/^stopService /)])
   member(1).process = undefined
-  expect(String((await ask({ ask: 'server-kept-data', node: 'zk1', zxid: '0xd7' })).remedy)).toContain(
+  expect(String((await ask({ type: 'server-kept-data', node: 'zk1', zxid: '0xd7' })).suggestion)).toContain(
     'dcosctl restore latest --only zookeeper',
   )
 })
@@ -446,7 +451,7 @@ test('a single server that comes back empty from a failed command is stopped too
   const host = async (name: string) => ({ ...(await ctx.hosts.host(name)), put: async () => {} })
   const perform = () =>
     runInstallCommandHandler.perform(
-      { do: 'run-install-command', node: 'zk1', to: '3.9.5', command: 'true', keptZxid: '0xd7' },
+      { type: 'run-install-command', node: 'zk1', to: '3.9.5', command: 'true', keptZxid: '0xd7' },
       { ...ctx, hosts: { ...ctx.hosts, host } },
       { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} },
     )
@@ -471,9 +476,9 @@ test('a lone server that is down is started without an acceptance, which its gat
   )
   const check = checkSchema.parse(gate?.kind === 'gate' && gate.check)
 
-  expect(await ask(check)).toMatchObject({ well: true })
+  expect(await ask(check)).toMatchObject({ passed: true })
   member(1).process = process
-  expect(await ask(check)).toMatchObject({ well: false })
+  expect(await ask(check)).toMatchObject({ passed: false })
 })
 
 test('a restart takes a backup first only if its command may lose an anonymous volume', async () => {
@@ -516,14 +521,14 @@ describe('an upgrade', () => {
     ['openjdk version "17.0.9"', true, '1 of 1 members'],
     ['openjdk version "11.0.21"', false, 'zk2: 3.10.0 needs Java 17, and java is Java 11; install a newer one'],
     ['sh: java: not found', false, 'java does not tell its version'],
-  ])('to 3.10 with a command asks for Java 17, where it says %s', async (output, well, saw) => {
+  ])('to 3.10 with a command asks for Java 17, where it says %s', async (output, passed, observed) => {
     const { ask, member } = ensemble('3.9.7')
     const { answer } = member(2)
     member(2).answer = script => (script.includes('-Xmx32m -version') ? prints(output) : answer?.(script))
 
-    expect(await ask({ ask: 'members-can-upgrade', to: '3.10.0', members: [{ node: 'zk2' }] })).toMatchObject({
-      well,
-      saw: expect.stringContaining(saw),
+    expect(await ask({ type: 'members-can-upgrade', to: '3.10.0', members: [{ node: 'zk2' }] })).toMatchObject({
+      passed,
+      observed: expect.stringContaining(observed),
     })
   })
 
@@ -560,7 +565,7 @@ describe('an upgrade', () => {
 
     const { stages } = await planEnsembleUpgrade(ctx, await fromArchive(), 'ann')
 
-    expect(stages[1]?.parts.at(-1)).toMatchObject({ action: { do: 'copy-backup', to: ['offsite'] } })
+    expect(stages[1]?.parts.at(-1)).toMatchObject({ action: { type: 'copy-backup', to: ['offsite'] } })
   })
 
   test('shows a setting that only the last member needs, and removes it once there is a snapshot', async () => {
@@ -659,8 +664,8 @@ describe('an upgrade', () => {
   test('is rehearsed without a step that stops anything', async () => {
     const plan = await planEnsembleRehearsal(ensemble('3.4.14').ctx, await fromArchive())
 
-    expect(new Set(JSON.stringify(parsePlan(plan)).match(/"do":"[\w-]+"/g))).toEqual(
-      new Set(['"do":"rehearse-member"']),
+    expect(new Set(JSON.stringify(parsePlan(plan)).match(/"type":"[\w-]+"/g))).toEqual(
+      new Set(['"type":"rehearse-member"']),
     )
     expect(plan.stages.at(-1)?.parts).toMatchObject([{ check: { members: [{ archive: {}, programs: {} }, {}, {}] } }])
     expect(noteTexts(plan)).toEqual(['The upgrade will need --accept undocumented-path.'])
@@ -694,7 +699,7 @@ describe('a saved plan', () => {
   test('of a release without trial starts may run with them', async () => {
     const { plan } = await savedWith(await fromArchive())
     const older = JSON.parse(JSON.stringify(plan), (_, value) =>
-      Array.isArray(value) ? value.filter(part => part?.id !== 'start' && part?.check?.ask !== 'same-server') : value,
+      Array.isArray(value) ? value.filter(part => part?.id !== 'start' && part?.check?.type !== 'same-server') : value,
     )
 
     expect(older).not.toEqual(plan)
@@ -731,7 +736,13 @@ test("the install command's secrets are in no script, output or error", async ()
     signal: new AbortController().signal,
     log: (line: string) => said.push(line),
   }
-  const action = { do: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'get $TOKEN' } as const
+  const action = {
+    type: 'run-install-command',
+    node: 'zk1',
+    from: '3.8.6',
+    to: '3.9.5',
+    command: 'get $TOKEN',
+  } as const
 
   await expect(runInstallCommandHandler.perform(action, { ...ctx, hosts }, stepContext)).rejects.toThrow(
     /refused: \*\*\*$/,
@@ -748,7 +759,7 @@ test("the install command's secrets are in no script, output or error", async ()
 test('an install command that ends with 0 and has installed nothing is a failed step', async () => {
   const { ctx, member } = ensemble()
   const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
-  const action = { do: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'true' } as const
+  const action = { type: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'true' } as const
   const hosts = {
     ...ctx.hosts,
     host: async (name: string) => ({ ...(await ctx.hosts.host(name)), put: async () => {} }),
@@ -767,9 +778,9 @@ test('an install command that ends with 0 and has installed nothing is a failed 
 })
 
 test('a member that serves late, and with the wrong version, needs a new run', async () => {
-  const { remedy } = await ensemble().ask({ ask: 'members-serve', members: ['zk2'], version: '3.9.5' })
+  const { suggestion } = await ensemble().ask({ type: 'members-serve', members: ['zk2'], version: '3.9.5' })
 
-  expect(String(remedy)).toMatch(/abandon.*repeat its command/)
+  expect(String(suggestion)).toMatch(/abandon.*repeat its command/)
 })
 
 test('a restart that a reboot has cut off says so', async () => {
@@ -777,7 +788,7 @@ test('a restart that a reboot has cut off says so', async () => {
   steps.becomes = { exit: 0, output: '', ends: 'cut-off' }
   const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
 
-  await expect(restartMemberHandler.perform({ do: 'restart-member', node: 'zk1' }, ctx, stepContext)).rejects.toThrow(
+  await expect(restartMemberHandler.perform({ type: 'restart-member', node: 'zk1' }, ctx, stepContext)).rejects.toThrow(
     'the node restarted while the step was running, so ZooKeeper may be down on zk1',
   )
 })
@@ -950,15 +961,15 @@ describe('a rollback', () => {
 
   test("is refused, and stops at its gate, once the old version can't read the data", async () => {
     const { plan, host, ask } = await paused('3.5.10', '3.8.6')
-    const reads = { ask: 'version-reads-data', node: 'zk2', version: '3.5.10' } as const
+    const reads = { type: 'version-reads-data', node: 'zk2', version: '3.5.10' } as const
 
     expect(noteTexts(await plan())).toContainEqual(
       expect.stringMatching(/^A rollback is possible until you turn on snapshot.compression.method, or .* multi/),
     )
-    expect(await ask(reads)).toMatchObject({ well: true })
+    expect(await ask(reads)).toMatchObject({ passed: true })
     host(2).files += '\n/data/version-2/snapshot.9.snappy'
     await expect(plan()).rejects.toThrow('3.5.10 can no longer read the data of zk2')
-    expect(await ask(reads)).toMatchObject({ well: false })
+    expect(await ask(reads)).toMatchObject({ passed: false })
   })
 
   test.each([

@@ -56,7 +56,7 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   const ctx = { ...real, hosts: { ...real.hosts, host } }
   const { signal } = new AbortController()
   const ask = (onlyReports: boolean, run = 'r') =>
-    sameServerCheck({ ask: 'same-server', node: 'zk1', onlyReports }, ctx, signal, false, {
+    sameServerCheck({ type: 'same-server', node: 'zk1', onlyReports }, ctx, signal, false, {
       ...{ run, dropped: new Set(), held: new Set() },
     })
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
@@ -70,19 +70,22 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   })
   const lost = 'it has lost the JVM option -Da=b'
 
-  expect(await ask(false)).toMatchObject({ well: true, saw: 'nothing has changed' })
+  expect(await ask(false)).toMatchObject({ passed: true, observed: 'nothing has changed' })
   member(1).process = usualProcess
-  expect(await ask(false)).toMatchObject({ well: false })
+  expect(await ask(false)).toMatchObject({ passed: false })
   // The name has neither the gate nor the member, so its override holds for the other members too.
   expect(listFailures('zk1/same', await ask(false))).toEqual([lost])
-  expect(await ask(true)).toMatchObject({ well: true, saw: lost })
-  expect(await ask(false, 'another run')).toMatchObject({ well: true, saw: expect.stringContaining('not compared') })
+  expect(await ask(true)).toMatchObject({ passed: true, observed: lost })
+  expect(await ask(false, 'another run')).toMatchObject({
+    passed: true,
+    observed: expect.stringContaining('not compared'),
+  })
 
   noted = ''
   member(1).answer = script => (script.includes('dependent') ? { exit: 1, stdout: '', stderr: 'no' } : undefined)
   await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} })
-  expect(await ask(false)).toMatchObject({ well: false, unknown: true })
-  expect(await ask(true)).toMatchObject({ well: true })
+  expect(await ask(false)).toMatchObject({ passed: false, unknown: true })
+  expect(await ask(true)).toMatchObject({ passed: true })
 })
 
 test('a new server must have the options of its model, but may have its own name in them', async () => {
@@ -92,36 +95,36 @@ test('a new server must have the options of its model, but may have its own name
   }
   const ask = () =>
     sameAsModelCheck(
-      { ask: 'same-as-model', node: 'zk2', model: 'zk1', serves: true },
+      { type: 'same-as-model', node: 'zk2', model: 'zk1', serves: true },
       ctx,
       new AbortController().signal,
     )
   runWith(1, '-Dhost=zk1.example.org', '-Djute.maxbuffer=8000000')
   runWith(2, '-Dhost=zk2.example.org')
   expect(await ask()).toMatchObject({
-    well: false,
-    saw: 'beside zk1, it lacks the JVM option -Djute.maxbuffer=8000000',
+    passed: false,
+    observed: 'beside zk1, it lacks the JVM option -Djute.maxbuffer=8000000',
   })
 
   runWith(2, '-Dhost=zk2.example.org', '-Djute.maxbuffer=8000000')
-  expect(await ask()).toMatchObject({ well: true })
+  expect(await ask()).toMatchObject({ passed: true })
 })
 
 test('a new server must not run an older release than its model, unless the plan has accepted that one', async () => {
   const { ctx, member } = fakeEnsemble()
   const ask = (version: string, accepted: { acceptedRelease?: string } = {}) => {
     member(2).version = version
-    const check = { ask: 'same-as-model', node: 'zk2', model: 'zk1', serves: true, ...accepted } as const
+    const check = { type: 'same-as-model', node: 'zk2', model: 'zk1', serves: true, ...accepted } as const
     return sameAsModelCheck(check, ctx, new AbortController().signal)
   }
 
   expect(await ask('3.8.6')).toMatchObject({
-    well: false,
-    saw: 'beside zk1, it runs ZooKeeper 3.8.6, which is older than 3.9.5',
+    passed: false,
+    observed: 'beside zk1, it runs ZooKeeper 3.8.6, which is older than 3.9.5',
   })
-  expect(await ask('3.8.6', { acceptedRelease: '3.8.8' })).toMatchObject({ well: false })
-  expect(await ask('3.8.6', { acceptedRelease: '3.8.6' })).toMatchObject({ well: true })
-  expect(await ask('3.9.7')).toMatchObject({ well: true })
+  expect(await ask('3.8.6', { acceptedRelease: '3.8.8' })).toMatchObject({ passed: false })
+  expect(await ask('3.8.6', { acceptedRelease: '3.8.6' })).toMatchObject({ passed: true })
+  expect(await ask('3.9.7')).toMatchObject({ passed: true })
 })
 
 test.each([

@@ -63,7 +63,7 @@ async function openSite({ sections, trialStart, hasNoFolder }: Site, ends: reado
 }
 
 async function askGateAt(site: Site, ...ends: readonly string[]) {
-  const check = { ask: 'members-can-start', members: [{ node: 'zk2' }] } as const
+  const check = { type: 'members-can-start', members: [{ node: 'zk2' }] } as const
   const forRestore = site.isForRestore && { isForRestore: site.isForRestore }
   return membersCanStartCheck({ ...check, ...forRestore }, await openSite(site, ends), new AbortController().signal)
 }
@@ -80,15 +80,18 @@ test.each([
 
   const verdict = await askGate(end, end)
 
-  expect(verdict).toMatchObject({ well: false, saw: expect.stringMatching(/^not tried on zk2/) })
-  expect(verdict.saw).toMatch(new RegExp(`${reason}|Killed`))
-  expect(verdict.remedy).toContain(gateOverrideCommandTemplate.args.slice(0, 4).join(' '))
+  expect(verdict).toMatchObject({ passed: false, observed: expect.stringMatching(/^not tried on zk2/) })
+  expect(verdict.observed).toMatch(new RegExp(`${reason}|Killed`))
+  expect(verdict.suggestion).toContain(gateOverrideCommandTemplate.args.slice(0, 4).join(' '))
 })
 
 test('a full disk ends it', async () => {
   const diskFull = await supervise('exec sleep 60', 2 ** 50)
 
-  expect(await askGate(diskFull)).toMatchObject({ well: false, saw: 'not tried on zk2: /var/tmp was filling up' })
+  expect(await askGate(diskFull)).toMatchObject({
+    passed: false,
+    observed: 'not tried on zk2: /var/tmp was filling up',
+  })
 })
 
 const needsNetwork = 'state ended 1\nlog java.net.SocketException: Network is unreachable'
@@ -101,13 +104,13 @@ describe.each<[string, Site, ...string[]]>([
   ['needs the network', {}, needsNetwork],
   ['kills the trial', {}, 'state cut-short it was killed', 'state cut-short it was killed'],
 ])('"not tried" is no pass: a host that %s', (_, site, ...ends) => {
-  const passesWithWarning = { well: true, warning: expect.stringMatching(/^not tried on zk2/) }
+  const passesWithWarning = { passed: true, warning: expect.stringMatching(/^not tried on zk2/) }
 
   test('pauses a rollout, and names the setting', async () => {
     const verdict = await askGateAt(site, ...ends)
 
-    expect(verdict).toMatchObject({ well: false, saw: expect.stringMatching(/^not tried on zk2/) })
-    expect(String(verdict.remedy)).toContain('upgrade.trialStart: if-possible')
+    expect(verdict).toMatchObject({ passed: false, observed: expect.stringMatching(/^not tried on zk2/) })
+    expect(String(verdict.suggestion)).toContain('upgrade.trialStart: if-possible')
   })
 
   test('passes with that setting, and before a restore', async () => {
@@ -119,7 +122,7 @@ describe.each<[string, Site, ...string[]]>([
 test.each<Site>([{ trialStart: 'if-possible' }, { isForRestore: true }, { sections: { kerberos: '1' } }])(
   'a trial that fails pauses the run with %j too',
   async site => {
-    expect(await askGateAt(site, 'state ended 1', 'state ended 1')).toMatchObject({ well: false })
+    expect(await askGateAt(site, 'state ended 1', 'state ended 1')).toMatchObject({ passed: false })
   },
 )
 
@@ -127,7 +130,7 @@ test.each([
   [{ unsupported: 'it has secrets', lacks: 'it has no ip' }, 'is left out on zk2: it has secrets'],
   [{ kerberos: '1' }, 'the login with Kerberos needs the network'],
 ])('an installation for which there is no trial passes, and its plan says so: %j', async (sections, note) => {
-  expect(await askGateAt({ sections }, needsNetwork)).toMatchObject({ well: true })
+  expect(await askGateAt({ sections }, needsNetwork)).toMatchObject({ passed: true })
   expect(await describeLeftOutTrials(await openSite({ sections }), ['zk2'])).toEqual([expect.stringContaining(note)])
 })
 
@@ -142,8 +145,8 @@ test('a plan says that the run will pause for a trial that can not run', async (
 test('it is repeated once, hides no failure, and its override covers none', async () => {
   const [killed, failed] = ['state cut-short it was killed', 'state ended 1']
 
-  expect((await askGate(killed, 'state left-out it has no room')).saw).toContain('it has no room')
-  expect(await askGate(failed, killed)).toMatchObject({ well: false, differences: ['zk2 fails its trial'] })
+  expect((await askGate(killed, 'state left-out it has no room')).observed).toContain('it has no room')
+  expect(await askGate(failed, killed)).toMatchObject({ passed: false, differences: ['zk2 fails its trial'] })
   expect((await askGate(killed, killed)).differences).toEqual(['zk2 is not tried'])
 })
 

@@ -275,11 +275,11 @@ test('one failure pauses the run, and an override covers only the members that h
   const leftOut = { node: 'zk2', kind: 'left-out', reason: 'it has no ip' } as const
 
   expect(judgeTrials([passed, leftOut], false)).toMatchObject({
-    well: true,
-    saw: 'tried on zk1; not tried on zk1: its tree (too large); not tried on zk2: it has no ip',
+    passed: true,
+    observed: 'tried on zk1; not tried on zk1: its tree (too large); not tried on zk2: it has no ip',
   })
   expect(judgeTrials([passed, { node: 'zk3', kind: 'failed', reason: 'ends', losesData: false }], true)).toMatchObject({
-    well: false,
+    passed: false,
     differences: ['zk3 fails its trial'],
   })
 })

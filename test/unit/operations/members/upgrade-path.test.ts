@@ -41,8 +41,10 @@ test.each([
   // The running release has a security fix that the newer line got only later.
   ['3.8.8', '3.9.6', 'CVE-2026-115448'],
   ['3.8.7', '3.9.5', 'CVE-2026-79993'],
-])('%s to %s brings a known bug, which must be accepted by name', (from, to, says) => {
-  expect(checkVersionStep(from, to)).toMatchObject([{ name: 'known-bug', description: expect.stringContaining(says) }])
+])('%s to %s brings a known bug, which must be accepted by name', (from, to, message) => {
+  expect(checkVersionStep(from, to)).toMatchObject([
+    { name: 'known-bug', description: expect.stringContaining(message) },
+  ])
 })
 
 test('a downgrade is refused, whatever is accepted', () => {

@@ -141,8 +141,8 @@ describe('the steps', () => {
   }
   const agent = { node: 'a1', id: '68f22737-S0' }
   const [draining, activating] = [
-    { do: 'drain-agent', ...agent, grace: null } as const,
-    { do: 'activate-agent', ...agent } as const,
+    { type: 'drain-agent', ...agent, grace: null } as const,
+    { type: 'activate-agent', ...agent } as const,
   ]
 
   test('are found done after a crash', async () => {
@@ -173,16 +173,16 @@ describe('the steps', () => {
 
 describe('a drain that does not end', () => {
   const ask = (fake: FakeContext) =>
-    verdictOf(fake, { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'drained' })
+    verdictOf(fake, { type: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'drained' })
 
   test('waits for tasks, and names them', async () => {
     const fake = withTasks()
     fake.agent('a1').drain = 'DRAINING'
 
     expect(await ask(fake)).toMatchObject({
-      well: false,
-      saw: '3 tasks still running on a1: /web, /shop/queue, kafka',
-      remedy: expect.stringContaining('dcosctl node logs a1'),
+      passed: false,
+      observed: '3 tasks still running on a1: /web, /shop/queue, kafka',
+      suggestion: expect.stringContaining('dcosctl node logs a1'),
     })
   })
 
@@ -197,9 +197,9 @@ describe('a drain that does not end', () => {
     fake.agent('a1').id = gone.tasks[0].slave_id
     fake.frameworks.push({ ...gone, roles: ['lab'] })
 
-    const check = { ask: 'agent-standing', node: 'a1', id: fake.agent('a1').id, is: 'drained' } as const
+    const check = { type: 'agent-standing', node: 'a1', id: fake.agent('a1').id, is: 'drained' } as const
     expect(await verdictOf(fake, check)).toMatchObject({
-      remedy: expect.stringMatching(/^start the scheduler of slowstop again; .*\/teardown/),
+      suggestion: expect.stringMatching(/^start the scheduler of slowstop again; .*\/teardown/),
     })
   })
 
@@ -207,6 +207,6 @@ describe('a drain that does not end', () => {
     const fake = fakeContext()
     fake.agent('a1').drain = 'DRAINING'
 
-    expect(await ask(fake)).toMatchObject({ remedy: expect.stringContaining('restart its agent') })
+    expect(await ask(fake)).toMatchObject({ suggestion: expect.stringContaining('restart its agent') })
   })
 })

@@ -51,7 +51,7 @@ async function upgradedBefore(): Promise<void> {
   const agents = [{ node: 'a2', address: '127.0.0.22', id: oldId }]
   const baseline = { frameworkId: null, agents, apps: [] }
   const patience = { within: 60, every: 5, steady: 0 }
-  const asBefore = gate('as-before', 'As before', { ask: 'as-before', baseline }, patience)
+  const asBefore = gate('as-before', 'As before', { type: 'as-before', baseline }, patience)
   const plan: DcosPlan = { ...everyPart, stages: [stage('after', 'Compare', [asBefore])] }
   const run = backupAt('2026-11-01T02')
   const journal = await createJournal(getRunFolder(getRunsFolder(process.env, 'orchard'), run), systemClock)
@@ -76,7 +76,7 @@ async function storeWith(signedBy: typeof ownKey | 'nobody', encryption: Encrypt
   return store
 }
 
-const agentsRegistered = (fake: FakeContext) => verdictOf(fake, { ask: 'agents-registered', wanted: 'all-known' })
+const agentsRegistered = (fake: FakeContext) => verdictOf(fake, { type: 'agents-registered', expected: 'all-known' })
 const explained = `a2 has the new id ${newId}; its old id ${oldId} is unreachable since 2026-11-20T02:11Z`
 
 describe('the check names the host and both ids', () => {
@@ -84,10 +84,10 @@ describe('the check names the host and both ids', () => {
     await upgradedBefore()
 
     expect(await agentsRegistered(wiped())).toMatchObject({
-      well: false,
-      saw: explained,
-      wanted: '3 active, none unreachable',
-      remedy: `the old id won't return, so remove it:  dcosctl agent forget ${oldId}`,
+      passed: false,
+      observed: explained,
+      expected: '3 active, none unreachable',
+      suggestion: `the old id won't return, so remove it:  dcosctl agent forget ${oldId}`,
     })
   })
 
@@ -96,19 +96,19 @@ describe('the check names the host and both ids', () => {
     const fake = wiped()
     fake.lost.push({ id: 'S9', since })
 
-    const { saw } = await agentsRegistered(fake)
+    const { observed } = await agentsRegistered(fake)
 
-    expect(saw).toBe(`${explained}; S9 on an unknown host is unreachable since 2026-11-20T02:11Z`)
+    expect(observed).toBe(`${explained}; S9 on an unknown host is unreachable since 2026-11-20T02:11Z`)
   })
 
   test('from the last backup before it was lost', async () => {
-    expect(await agentsRegistered(wiped({ store: await storeWith(ownKey) }))).toMatchObject({ saw: explained })
+    expect(await agentsRegistered(wiped({ store: await storeWith(ownKey) }))).toMatchObject({ observed: explained })
   })
 
   test('never from a backup that anybody could have written', async () => {
-    const { saw } = await agentsRegistered(wiped({ store: await storeWith('nobody') }))
+    const { observed } = await agentsRegistered(wiped({ store: await storeWith('nobody') }))
 
-    expect(saw).toBe(`${oldId} on an unknown host is unreachable since 2026-11-20T02:11Z`)
+    expect(observed).toBe(`${oldId} on an unknown host is unreachable since 2026-11-20T02:11Z`)
   })
 
   test('an agent that is only down is not to be removed', async () => {
@@ -117,8 +117,8 @@ describe('the check names the host and both ids', () => {
     fake.agents.splice(1, 1)
 
     expect(await agentsRegistered(fake)).toMatchObject({
-      saw: `a2 (${oldId}) is unreachable since 2026-11-20T02:11Z`,
-      remedy: expect.stringContaining('journalctl'),
+      observed: `a2 (${oldId}) is unreachable since 2026-11-20T02:11Z`,
+      suggestion: expect.stringContaining('journalctl'),
     })
   })
 
@@ -129,11 +129,11 @@ describe('the check names the host and both ids', () => {
     const a2 = fake.node('a2')
     a2.swap = 'install_progress'
 
-    expect((await agentsRegistered(fake)).remedy).toMatch(
+    expect((await agentsRegistered(fake)).suggestion).toMatch(
       /^a2 is half installed: see "An installation was interrupted"/,
     )
     await startNodeStep(a2.host, { run: 'old', part: 'upgrade', script: 'sleep infinity', token: 1 })
-    expect((await agentsRegistered(fake)).remedy).toMatch(/still runs on a2.*systemctl stop dcosctl-old-upgrade/)
+    expect((await agentsRegistered(fake)).suggestion).toMatch(/still runs on a2.*systemctl stop dcosctl-old-upgrade/)
   })
 
   test('status says it, too', async () => {
@@ -160,7 +160,7 @@ describe('agent forget', () => {
   function actionOf({ stages }: DcosPlan) {
     const parts = stages.flatMap(stage => stage.parts)
     const step = parts.find(part => part.kind === 'step')
-    if (step?.action.do !== 'mark-agent-gone') throw new Error('the plan marks no agent gone')
+    if (step?.action.type !== 'mark-agent-gone') throw new Error('the plan marks no agent gone')
     return step.action
   }
 
@@ -205,10 +205,13 @@ describe('agent forget', () => {
     const [wait, mark] = (await planForgetAgent(fake.ctx, '68f22737-S2', accepted)).stages
       .flatMap(({ parts }) => parts)
       .slice(-2)
-    if (wait?.kind !== 'gate' || mark?.kind !== 'step' || mark.action.do !== 'mark-agent-gone')
+    if (wait?.kind !== 'gate' || mark?.kind !== 'step' || mark.action.type !== 'mark-agent-gone')
       throw new Error('another plan')
 
-    expect(await verdictOf(fake, wait.check)).toMatchObject({ well: false, saw: 'the new leader still waits for it' })
+    expect(await verdictOf(fake, wait.check)).toMatchObject({
+      passed: false,
+      observed: 'the new leader still waits for it',
+    })
     await expect(markAgentGoneHandler.perform(mark.action, fake.ctx, contextOf())).rejects.toThrow(
       'nobody would replace its tasks',
     )

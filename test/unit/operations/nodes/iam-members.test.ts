@@ -72,7 +72,7 @@ describe('the step', () => {
       log: (text: string) => warnings.push(text),
     }
     const perform = () =>
-      retireIamMemberHandler.perform({ do: 'retire-iam-member', node: 'm2', address }, fake.ctx, stepContext)
+      retireIamMemberHandler.perform({ type: 'retire-iam-member', node: 'm2', address }, fake.ctx, stepContext)
     return { fake, commands, warnings, perform }
   }
 
@@ -157,30 +157,33 @@ describe('`check iam-replicated`', () => {
       )
 
   test.each([recorded('whole'), withCleanReport(retired)])('raises no false alarm (%#)', async answers => {
-    expect(await check(answers)).toMatchObject({ well: true, saw: 'no copies are missing' })
+    expect(await check(answers)).toMatchObject({ passed: true, observed: 'no copies are missing' })
   })
 
   test.each([dead, withCleanReport(dead)])('warns of a dead member, and says how to retire it (%#)', async answers => {
     const finding = await check(answers)
 
-    expect(finding).toMatchObject({ well: false, severity: 'warning' })
-    expect(finding?.saw).toContain('member 1 (127.0.0.12) is dead and not retired')
-    expect(String(finding?.remedy)).toContain(`node exec m1 --sudo -- ${retireCommand.replace('.12', '.11')}`)
+    expect(finding).toMatchObject({ passed: false, severity: 'warning' })
+    expect(finding?.observed).toContain('member 1 (127.0.0.12) is dead and not retired')
+    expect(String(finding?.suggestion)).toContain(`node exec m1 --sudo -- ${retireCommand.replace('.12', '.11')}`)
   })
 
   test('does not advise that while a master has no living member', async () => {
-    expect(String((await check(silentSuccessor))?.remedy)).not.toContain('decommission')
+    expect(String((await check(silentSuccessor))?.suggestion)).not.toContain('decommission')
   })
 
   test("notes a retired member that still fails DC/OS' check", async () => {
-    expect(await check(retired)).toMatchObject({ severity: 'note', saw: expect.stringContaining('dead and retired') })
+    expect(await check(retired)).toMatchObject({
+      severity: 'note',
+      observed: expect.stringContaining('dead and retired'),
+    })
   })
 
   test('stays an error while copies are missing', async () => {
     const finding = await check(recorded('copying'), 20)
 
-    expect(finding?.saw).toMatch(/20 ranges without enough copies; .*member 1 /)
-    expect(finding).toMatchObject({ well: false })
+    expect(finding?.observed).toMatch(/20 ranges without enough copies; .*member 1 /)
+    expect(finding).toMatchObject({ passed: false })
     expect(finding?.severity).toBeUndefined()
   })
 })

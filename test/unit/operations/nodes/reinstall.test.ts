@@ -59,7 +59,7 @@ function cluster(changes: Changes = {}, size: Size = {}): FakeContext {
 const planOf = async ({ ctx }: FakeContext, node: string, flags: ReinstallFlags = {}) =>
   parsePlan(await planNodeReinstall(ctx, node, flags, 'operator'))
 const partsOf = ({ stages }: DcosPlan) => stages.flatMap(({ parts }) => parts)
-const stepsOf = (plan: DcosPlan) => listActions(plan).map(action => action.do)
+const stepsOf = (plan: DcosPlan) => listActions(plan).map(action => action.type)
 
 describe('the plan', () => {
   test('of a wiped master names the settings that only the others have', async () => {
@@ -129,7 +129,7 @@ describe('the plan', () => {
   })
 
   test("of an active agent asks whether an app would stop Marathon's launches", async () => {
-    expect(listChecks(await planOf(cluster(), 'a1'))).toContainEqual({ ask: 'group-by-has-number' })
+    expect(listChecks(await planOf(cluster(), 'a1'))).toContainEqual({ type: 'group-by-has-number' })
   })
 
   test('leaves an agent drained that somebody else drained', async () => {
@@ -197,7 +197,7 @@ describe('the step', () => {
     sha256: sha256Hex(installer('c0ffee')),
     resolvers: [],
   }
-  const action = { do: 'install-node', node: 'm2', address: '127.0.0.12', role: 'master', ...script } as const
+  const action = { type: 'install-node', node: 'm2', address: '127.0.0.12', role: 'master', ...script } as const
   const context = {
     run: 'r',
     part: 'install/node',
@@ -312,15 +312,15 @@ describe('afterwards', () => {
     ],
     ['has 4 ranges of CockroachDB without enough copies', { hostSays: ['iam=4'] }, true],
     ['does not list m2 as a member of etcd', { etcd: { exit: 0, stdout: members } }, true],
-  ])('the run waits while a master %s', async (saw, m1, passesWithoutM2) => {
+  ])('the run waits while a master %s', async (observed, m1, passesWithoutM2) => {
     const all = JSON.stringify({ members: [11, 12, 13].map(host => ({ name: `etcd-127.0.0.${host}` })) })
     const healthy = { hostSays: ['iam=0'], etcd: { exit: 0, stdout: all } }
     const fake = cluster({ m1: { ...healthy, ...m1 }, m2: healthy, m3: healthy })
-    const ask = (...masters: string[]) => verdictOf(fake, { ask: 'databases-healthy', masters })
+    const ask = (...masters: string[]) => verdictOf(fake, { type: 'databases-healthy', masters })
 
-    expect(await ask('m1', 'm2', 'm3')).toMatchObject({ well: false, saw: `m1 ${saw}` })
+    expect(await ask('m1', 'm2', 'm3')).toMatchObject({ passed: false, observed: `m1 ${observed}` })
     Object.assign(fake.node('m2'), { hostSays: [] })
-    expect(await ask('m1', 'm3')).toMatchObject({ well: passesWithoutM2 })
+    expect(await ask('m1', 'm3')).toMatchObject({ passed: passesWithoutM2 })
   })
 
   test.each([
@@ -329,30 +329,30 @@ describe('afterwards', () => {
     ['iam=4', 'iam=silent', true],
     ['iam=4', 'iam=no-copies', true],
     ['iam=0', 'iam=0', true],
-  ])('with %s on m1 and %s on m2, the others can do without m2: %s', async (onM1, onM2, well) => {
+  ])('with %s on m1 and %s on m2, the others can do without m2: %s', async (onM1, onM2, passed) => {
     const fake = cluster({ m1: { hostSays: [onM1] }, m2: { hostSays: [onM2] }, m3: { hostSays: ['iam=0'] } })
 
-    expect(await verdictOf(fake, { ask: 'databases-healthy', masters: ['m1', 'm3'] })).toMatchObject({ well })
+    expect(await verdictOf(fake, { type: 'databases-healthy', masters: ['m1', 'm3'] })).toMatchObject({ passed })
   })
 
   test('while an upgrade brings the databases, the masters that lack them are not missed', async () => {
     const alone = JSON.stringify({ members: [{ name: 'etcd-127.0.0.11' }] })
     const fake = cluster({ m1: { version: '2.2.1', hostSays: ['iam=20'], etcd: { exit: 0, stdout: alone } } })
 
-    expect(await verdictOf(fake, { ask: 'databases-healthy', masters: fake.masters })).toMatchObject({ well: true })
+    expect(await verdictOf(fake, { type: 'databases-healthy', masters: fake.masters })).toMatchObject({ passed: true })
   })
 
   test('an agent is back when Mesos lists its new id, and no longer its old one', async () => {
     const fake = cluster({ a1: { idOnDisk: 'new' } })
     const ask = () => {
       invalidateRequestCache(fake.ctx)
-      return verdictOf(fake, { ask: 'agent-joined', node: 'a1' })
+      return verdictOf(fake, { type: 'agent-joined', node: 'a1' })
     }
 
-    expect(await ask()).toMatchObject({ well: false, saw: 'a1 is not registered' })
+    expect(await ask()).toMatchObject({ passed: false, observed: 'a1 is not registered' })
     fake.agents.push({ ...fake.agent('a1'), id: 'new' })
-    expect(await ask()).toMatchObject({ well: false, saw: expect.stringContaining('its old id 68f22737-S0') })
+    expect(await ask()).toMatchObject({ passed: false, observed: expect.stringContaining('its old id 68f22737-S0') })
     fake.agents.shift()
-    expect(await ask()).toMatchObject({ well: true })
+    expect(await ask()).toMatchObject({ passed: true })
   })
 })

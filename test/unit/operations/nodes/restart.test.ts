@@ -37,11 +37,11 @@ describe('the plan', () => {
     const [masters] = rollings(await plan(fakeContext(), 'm2'))
     const [first, second, , third, fourth, fifth] = masters?.lanes[0]?.parts ?? []
 
-    expect(first).toMatchObject({ check: { ask: 'others-are-well', others: ['m1', 'm3'] } })
-    expect(second).toMatchObject({ check: { ask: 'masters-can-lead', stopping: 'm2' } })
-    expect(third).toMatchObject({ check: { ask: 'masters-can-start', masters: ['m2'] } })
-    expect(fourth).toMatchObject({ check: { ask: 'still-healthy', node: 'm2', isRepair: true } })
-    expect(fifth).toMatchObject({ id: 'masters/m2/restart', action: { do: 'restart-node', node: 'm2' } })
+    expect(first).toMatchObject({ check: { type: 'others-are-well', others: ['m1', 'm3'] } })
+    expect(second).toMatchObject({ check: { type: 'masters-can-lead', stopping: 'm2' } })
+    expect(third).toMatchObject({ check: { type: 'masters-can-start', masters: ['m2'] } })
+    expect(fourth).toMatchObject({ check: { type: 'still-healthy', node: 'm2', isRepair: true } })
+    expect(fifth).toMatchObject({ id: 'masters/m2/restart', action: { type: 'restart-node', node: 'm2' } })
   })
 
   test('agents have to find a new leader when masters restart, so all of them are asked for between masters and at the end', async () => {
@@ -49,7 +49,7 @@ describe('the plan', () => {
 
     const [masters] = rollings(made)
     for (const lane of masters?.lanes ?? [])
-      expect(lane.parts.at(-1)).toMatchObject({ check: { ask: 'agents-registered', wanted: 'all-known' } })
+      expect(lane.parts.at(-1)).toMatchObject({ check: { type: 'agents-registered', expected: 'all-known' } })
     const compared = (of: DcosPlan) =>
       of.stages.at(-1)?.parts.flatMap(part => (part.kind === 'gate' && 'baseline' in part.check ? [part.check] : []))
     const named = (...nodes: readonly string[]) => [{ baseline: { agents: nodes.map(node => ({ node })) } }]
@@ -58,7 +58,7 @@ describe('the plan', () => {
   })
 
   test("asks whether an app would stop Marathon's launches, unless it may be a repair", async () => {
-    const gate = { ask: 'group-by-has-number' }
+    const gate = { type: 'group-by-has-number' }
 
     expect(listChecks(await plan(fakeContext(), 'a1'))).toContainEqual(gate)
     expect(listChecks(await plan(fakeContext(), 'm1'))).not.toContainEqual(gate)
@@ -74,7 +74,7 @@ describe('the plan', () => {
 
     const gates = (await plan(fake, 'a2')).stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check] : []))
 
-    expect(gates).toContainEqual({ ask: 'agents-registered', wanted: ['a1', 'a3'] })
+    expect(gates).toContainEqual({ type: 'agents-registered', expected: ['a1', 'a3'] })
   })
 })
 
@@ -112,7 +112,7 @@ describe('is refused', () => {
 })
 
 describe('the step', () => {
-  const action = { do: 'restart-node', node: 'm1', role: 'master' } as const
+  const action = { type: 'restart-node', node: 'm1', role: 'master' } as const
   const stepContext = (more: Partial<StepContext> = {}): StepContext => ({
     run: 'r1',
     part: 'masters/m1/restart',
@@ -197,13 +197,13 @@ test.each([
   ['closed', true],
   ['follower', false],
   ['not-serving', false],
-] as const)('a ZooKeeper that is %s may be restarted alone: %s', async (zookeeper, well) => {
+] as const)('a ZooKeeper that is %s may be restarted alone: %s', async (zookeeper, passed) => {
   const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m2').zookeeper = zookeeper
 
   const { stages } = await planNodeRestart(fake.ctx, { names: ['m2'], service: 'zookeeper', reason })
 
   const first = stages[0]?.parts[0]
-  if (first?.kind !== 'gate' || first.check.ask !== 'service-answers') throw new Error('it must look first')
-  expect(await serviceAnswersCheck(first.check, fake.ctx, new AbortController().signal)).toMatchObject({ well })
+  if (first?.kind !== 'gate' || first.check.type !== 'service-answers') throw new Error('it must look first')
+  expect(await serviceAnswersCheck(first.check, fake.ctx, new AbortController().signal)).toMatchObject({ passed })
 })

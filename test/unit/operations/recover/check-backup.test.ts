@@ -22,7 +22,7 @@ const kinds = {
 
 function check(damaged: string[], accept: string[] = [], objects: Record<string, string> = kinds) {
   vi.mocked(findDamagedObjects).mockResolvedValue(
-    damaged.map(object => ({ object, fault: 'missing', saw: 'nothing', wanted: 'it' })) as never,
+    damaged.map(object => ({ object, fault: 'missing', observed: 'nothing', expected: 'it' })) as never,
   )
   const manifest = {
     backup: 'NEW',

@@ -63,13 +63,13 @@ test('an agent is back only once it has registered again with its old id', async
   const cluster = fakeContext()
   const ask = (id: string) =>
     agentsReturnedCheck(
-      { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id }] },
+      { type: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id }] },
       cluster.ctx,
       signal,
     )
   cluster.agent('a2').awaited = true
 
-  expect((await Promise.all(['68f22737-S0', '68f22737-S1', 'new-S0'].map(ask))).map(({ well }) => well)).toEqual([
+  expect((await Promise.all(['68f22737-S0', '68f22737-S1', 'new-S0'].map(ask))).map(({ passed }) => passed)).toEqual([
     true,
     false,
     false,
@@ -91,12 +91,12 @@ test.each<[string, (cluster: FakeContext) => unknown]>([
   change(cluster)
 
   const verdict = await marathonRecoveredCheck(
-    { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 4 },
+    { type: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 4 },
     cluster.ctx,
     signal,
   )
 
-  expect(verdict).toMatchObject({ well: problem === '', saw: expect.stringContaining(problem) })
+  expect(verdict).toMatchObject({ passed: problem === '', observed: expect.stringContaining(problem) })
 })
 
 test('Marathon does not start unasked while an agent has brought a task that it would end', async () => {
@@ -105,12 +105,12 @@ test('Marathon does not start unasked while an agent has brought a task that it 
     const cluster = fakeContext()
     cluster.frameworks.push({ id: 'ours', name: 'marathon', roles: [], connected: false, tasks: ids.map(running) })
     cluster.frameworks.push({ id: 'other', name: 'kafka', roles: [], connected: true, tasks: [running('kafka-0')] })
-    return marathonKnowsTasksCheck({ ask: 'marathon-knows-tasks', frameworkId: 'ours' }, cluster.ctx, signal)
+    return marathonKnowsTasksCheck({ type: 'marathon-knows-tasks', frameworkId: 'ours' }, cluster.ctx, signal)
   }
 
-  expect(await ask(`web.instance-${uuid}._app.1`)).toMatchObject({ well: true })
+  expect(await ask(`web.instance-${uuid}._app.1`)).toMatchObject({ passed: true })
   expect(await ask(`web.instance-${uuid}._app.1`, `web.instance-${uuid}._app.2`)).toMatchObject({
-    well: false,
-    saw: `it would end web.instance-${uuid}._app.2`,
+    passed: false,
+    observed: `it would end web.instance-${uuid}._app.2`,
   })
 })

@@ -128,11 +128,11 @@ describe('the old masters', () => {
   })
 
   test.each([{ open: '127.0.7.2/5050' }, { logsIn: '127.0.7.2' }])('are refused if one answers: %o', async answers => {
-    const check = { ask: 'old-masters-silent', addresses: old } as const
+    const check = { type: 'old-masters-silent', addresses: old } as const
 
     expect(await refusal(find(answers))).toMatch(/^REFUSED A master still answers at 127.0.7.2\./)
     expect(await oldMastersSilentCheck(check, context(answers), AbortSignal.timeout(9000))).toMatchObject({
-      well: false,
+      passed: false,
     })
   })
 
@@ -263,7 +263,7 @@ test("an agent's list is written into its package, and the old one is kept", asy
   const ctx = contextWithShell(argument => (argument.startsWith('/opt/') ? join(folder, 'link') : argument))
 
   for (const _ of [1, 2])
-    await writeMasterListHandler.perform({ do: 'write-master-list', node: 'a1', address: '' }, ctx, {} as never)
+    await writeMasterListHandler.perform({ type: 'write-master-list', node: 'a1', address: '' }, ctx, {} as never)
 
   expect(JSON.parse(readFileSync(join(folder, 'in-package'), 'utf8'))).toEqual(current)
   expect(readFileSync(join(folder, 'in-package.~1~'), 'utf8')).toBe('old')

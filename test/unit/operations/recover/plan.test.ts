@@ -127,7 +127,7 @@ async function plan(
   vi.mocked(findAddressesOnAgents).mockResolvedValue(onAgents)
   vi.mocked(requireNewCertificates).mockResolvedValue(withNewCertificates)
   vi.mocked(surveyAgents).mockResolvedValue(agents as never)
-  vi.mocked(iamAnswersCheck).mockResolvedValue({ well: iamAnswers, saw: '', wanted: '' })
+  vi.mocked(iamAnswersCheck).mockResolvedValue({ passed: iamAnswers, observed: '', expected: '' })
   vi.mocked(readBackedUpMasters).mockResolvedValue({
     installation: {
       version: '2.1.1',
@@ -175,7 +175,7 @@ async function plan(
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
   const actions = parts.flatMap(part => (part.kind === 'step' ? [part.action] : []))
-  const of = (what: string) => actions.filter(action => action.do === what)
+  const of = (what: string) => actions.filter(action => action.type === what)
   return { ...made, ids: parts.map(({ id }) => id), actions, of, text: formatVerbosePlan(made) }
 }
 
@@ -194,7 +194,7 @@ test('all masters are empty', async () => {
 
 test('nothing starts before every master is stopped, the survivor is saved and all data is in place', async () => {
   const { actions, ids } = await plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'])
-  const order = actions.map(action => action.do).filter((what, at, all) => what !== all[at - 1])
+  const order = actions.map(action => action.type).filter((what, at, all) => what !== all[at - 1])
 
   expect(order.slice(0, 8)).toEqual([
     'hold-master',
@@ -212,7 +212,7 @@ test('nothing starts before every master is stopped, the survivor is saved and a
 
 test('apps start before the users are loaded, and nobody can log in until then', async () => {
   const { actions } = await plan(allEmpty, ['empty-machine'])
-  const order = actions.flatMap(action => (action.do === 'release-services' ? action.services : [action.do]))
+  const order = actions.flatMap(action => (action.type === 'release-services' ? action.services : [action.type]))
 
   expect(order.lastIndexOf('marathon')).toBeLessThan(order.indexOf('save-iam'))
   expect(order.lastIndexOf('metronome')).toBeLessThan(order.indexOf('save-iam'))
@@ -224,7 +224,7 @@ test('if the users fail to load, the pause says that apps run, and offers a way 
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
   const lanes = ['stop', 'start', 'open'].flatMap(rolling =>
     names.flatMap(node => [
-      { event: 'lane-started', rolling, node, because: '' } as const,
+      { event: 'lane-started', rolling, node, reason: '' } as const,
       { event: 'lane-finished', rolling, node } as const,
     ]),
   )

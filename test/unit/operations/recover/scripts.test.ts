@@ -46,7 +46,7 @@ function master() {
       input,
     })
   const hold = (hadClusterId: string | null, name = 'run-1') =>
-    run(buildHoldScript({ do: 'hold-master', node: 'm1', hadClusterId }, 'ours', name))
+    run(buildHoldScript({ type: 'hold-master', node: 'm1', hadClusterId }, 'ours', name))
   return { root, write, run, hold, read: (path: string) => readFileSync(join(root, path), 'utf8') }
 }
 const idFile = 'var/lib/dcos/cluster-id'
@@ -67,7 +67,7 @@ test('a hold keeps each service stopped until it is released, and the master get
     '',
   ])
   const release = (services: readonly HeldService[]) =>
-    run(buildReleaseScript({ do: 'release-services', node: 'm1', services }))
+    run(buildReleaseScript({ type: 'release-services', node: 'm1', services }))
   release(['zookeeper'])
   expect([existsSync(join(root, marathonHold)), run(detectRecoveryHoldScript).stdout]).toEqual([true, 'held=yes\n'])
   release(heldServices)
@@ -93,7 +93,7 @@ test('a database that starts empty is moved aside, but never while it runs', () 
   const { root, write, run, read } = master()
   write('var/lib/dcos/cockroach/000001.sst', 'users')
   const prepare = () =>
-    run(buildPrepareFoldersScript({ do: 'prepare-data-folders', node: 'm1', startsEmpty: ['iam', 'etcd'] }, 'run'))
+    run(buildPrepareFoldersScript({ type: 'prepare-data-folders', node: 'm1', startsEmpty: ['iam', 'etcd'] }, 'run'))
 
   expect([prepare().status, prepare().status]).toEqual([0, 0])
 
@@ -137,7 +137,7 @@ test(
 test("only its owner can read ZooKeeper's new folder", () => {
   const { root, run } = master()
 
-  run(buildPrepareFoldersScript({ do: 'prepare-data-folders', node: 'm1', startsEmpty: [] }, 'run'))
+  run(buildPrepareFoldersScript({ type: 'prepare-data-folders', node: 'm1', startsEmpty: [] }, 'run'))
 
   const modeOf = (path: string) => statSync(join(root, path)).mode & 0o777
   expect(['var/lib/dcos', 'var/lib/dcos/exhibitor/zookeeper'].map(modeOf)).toEqual([0o755, 0o700])

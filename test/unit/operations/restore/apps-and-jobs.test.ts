@@ -61,11 +61,11 @@ describe('Marathon', () => {
     const made = await plan()
 
     expect(actionsOf(made)).toMatchObject([
-      { do: 'put-group', id: '/shop', enforceRole: true },
-      { do: 'put-app', id: '/shop/db', was: null },
-      { do: 'put-app', kind: 'pod', id: '/shop/pod', was: null },
-      { do: 'put-app', id: '/shop/web', was: 'v1', source: { backup: manifest.backup } },
-      { do: 'remove-app', id: '/new', was: 'v3' },
+      { type: 'put-group', id: '/shop', enforceRole: true },
+      { type: 'put-app', id: '/shop/db', was: null },
+      { type: 'put-app', kind: 'pod', id: '/shop/pod', was: null },
+      { type: 'put-app', id: '/shop/web', was: 'v1', source: { backup: manifest.backup } },
+      { type: 'remove-app', id: '/new', was: 'v3' },
     ])
     expect(JSON.stringify(made)).not.toMatch(/hunter2|swordfish|sleep/)
     expect(noteTexts(made)).toContain('Will update: /shop/web: env; its task is replaced.')
@@ -118,9 +118,9 @@ describe('Metronome', () => {
     const made = await plan({ scope })
 
     expect(actionsOf(made)).toMatchObject([
-      { do: 'put-job', id: 'a', was: [] },
-      { do: 'put-job', id: 'b', was: [expect.stringMatching(/^[0-9a-f]{64}$/)] },
-      { do: 'remove-job', id: 'c' },
+      { type: 'put-job', id: 'a', was: [] },
+      { type: 'put-job', id: 'b', was: [expect.stringMatching(/^[0-9a-f]{64}$/)] },
+      { type: 'remove-job', id: 'c' },
     ])
     expect(noteTexts(made)).toContain('Will update: b (run.cmd, schedule nightly).')
     expect(JSON.stringify(made)).not.toContain('secret-')
@@ -139,7 +139,7 @@ describe('Metronome', () => {
 
     const made = await plan({ scope })
 
-    expect(actionsOf(made).map(action => 'id' in action && `${action.do} ${action.id}`)).toEqual([
+    expect(actionsOf(made).map(action => 'id' in action && `${action.type} ${action.id}`)).toEqual([
       ...['put-job z', 'put-job a', 'put-job m'],
       ...['remove-job new-2', 'remove-job new-1'],
     ])

@@ -13,7 +13,7 @@ const rebuild = (fake: FakeContext, node: string, flags: Partial<RestoreFlags> =
 
 const othersOf = async (planned: ReturnType<typeof rebuild>) =>
   (await planned).stages[0]?.parts.flatMap(part =>
-    part.kind === 'gate' && part.check.ask === 'others-can-fill' ? part.check.others : [],
+    part.kind === 'gate' && part.check.type === 'others-can-fill' ? part.check.others : [],
   )
 
 describe('it is planned', () => {

@@ -39,8 +39,8 @@ const planned = ({ ctx, installer }: FakeBootstrap, flags: Partial<UpgradePrepar
 const actionsOf = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'step' ? [part.action] : []))
 
-const perform = <D extends Action['do']>({ ctx }: FakeBootstrap, action: ActionOf<D>, run = context.run) =>
-  actionHandlers[action.do].perform(action, ctx, { ...context, run })
+const perform = <D extends Action['type']>({ ctx }: FakeBootstrap, action: ActionOf<D>, run = context.run) =>
+  actionHandlers[action.type].perform(action, ctx, { ...context, run })
 
 /** Returns the evidence of the last step. */
 async function carryOut(host: FakeBootstrap, plan: DcosPlan, run = context.run): Promise<string> {
@@ -53,7 +53,12 @@ async function prepared() {
   const host = await fakeBootstrap()
   const scriptUrl = await carryOut(host, await planned(host))
   const script = host.read(`genconf/serve${new URL(scriptUrl).pathname}`)
-  return { host, scriptUrl, script, exchange: { do: 'serve-bundle', genconf: host.genconf, bundle: 'run-1' } as const }
+  return {
+    host,
+    scriptUrl,
+    script,
+    exchange: { type: 'serve-bundle', genconf: host.genconf, bundle: 'run-1' } as const,
+  }
 }
 
 describe('the plan', needs, () => {
@@ -192,7 +197,7 @@ describe('the plan', needs, () => {
 
 describe('the folders that the installer leaves with mode 0777', needs, () => {
   const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
-  const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
+  const protection = ({ genconf }: FakeBootstrap) => ({ type: 'protect-served-files', genconf }) as const
   const protect = (host: FakeBootstrap) => protectServedFilesHandler.perform(protection(host), host.ctx, context)
   const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
   const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
@@ -421,7 +426,7 @@ describe('serving', needs, () => {
     const again = (plan: DcosPlan) =>
       replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: { command: 'upgrade', scriptUrl } })
 
-    expect(actionsOf(await again(usual)).at(-2)?.do).toBe('protect-served-files')
+    expect(actionsOf(await again(usual)).at(-2)?.type).toBe('protect-served-files')
     await expect(again({ ...usual, stages })).rejects.toMatchObject({
       message: expect.stringContaining('after/protect is not in the plan'),
       next: [`make a new plan:  dcosctl upgrade --script-url ${scriptUrl} --plan --out FILE`],
@@ -439,7 +444,7 @@ describe('serving', needs, () => {
     Object.assign(host.node('m3'), upgraded)
 
     expect(actionsOf(await planUpgradeFinish(host.ctx))).toEqual([
-      { do: 'protect-served-files', genconf: host.genconf },
+      { type: 'protect-served-files', genconf: host.genconf },
       exchange,
     ])
   })

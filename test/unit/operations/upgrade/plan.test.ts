@@ -160,7 +160,7 @@ test.each([
   const { stages } = await planned(script)
   const [object] = stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? part.action.objects : []))
+    .flatMap(part => (part.kind === 'step' && part.action.type === 'take-backup' ? part.action.objects : []))
     .filter(({ what }) => what === 'cluster-file')
 
   const source = object && (await openObjectSource(fakeContext().ctx, object, new AbortController().signal, 'r1'))
@@ -175,16 +175,16 @@ test('a master with other data stops an upgrade at its first checks, but may sti
 
   const { json } = await reportWhetherUpgradeCanStart(fake.ctx, url)
 
-  expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm1', others: ['m2', 'm3'] })).toMatchObject({
-    well: true,
+  expect(await verdictOf(fake, { type: 'others-are-well', node: 'm1', others: ['m2', 'm3'] })).toMatchObject({
+    passed: true,
   })
-  expect(await verdictOf(fake, { ask: 'others-are-well', node: 'm2', others: ['m1', 'm3'] })).toMatchObject({
-    well: false,
+  expect(await verdictOf(fake, { type: 'others-are-well', node: 'm2', others: ['m1', 'm3'] })).toMatchObject({
+    passed: false,
   })
   expect(json.obstacles).toContainEqual({
     id: 'hosts-ready',
-    says: expect.stringContaining('m1 has 5 znodes fewer'),
-    remedy: expect.stringContaining('dcosctl restore --only zookeeper --node m1'),
+    message: expect.stringContaining('m1 has 5 znodes fewer'),
+    suggestion: expect.stringContaining('dcosctl restore --only zookeeper --node m1'),
   })
 })
 
@@ -222,7 +222,7 @@ test.each([
   const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
   vi.spyOn(lock, 'findLockHolder').mockResolvedValue(undefined)
-  vi.spyOn(gateChecks, 'script-reachable').mockResolvedValue({ well: true, saw: '', wanted: '' })
+  vi.spyOn(gateChecks, 'script-reachable').mockResolvedValue({ passed: true, observed: '', expected: '' })
   onTestFinished(() => void vi.restoreAllMocks())
   const version = new Date(Date.now() - seconds * 1000).toISOString()
   fake.marathon.deployments.push({ id: 'd1', affectedApps: ['/web'], version })
@@ -242,7 +242,12 @@ test.each([
 test('asked before an upgrade, the answer has the warnings of the checks that pass', async () => {
   const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
-  vi.spyOn(gateChecks, 'hosts-ready').mockResolvedValue({ well: true, saw: '', wanted: '', warning: 'a9 not checked' })
+  vi.spyOn(gateChecks, 'hosts-ready').mockResolvedValue({
+    passed: true,
+    observed: '',
+    expected: '',
+    warning: 'a9 not checked',
+  })
   onTestFinished(() => void vi.restoreAllMocks())
 
   expect((await reportWhetherUpgradeCanStart(fake.ctx, url)).text).toMatch(/\nWarning: a9 not checked\.$/)

@@ -73,7 +73,7 @@ test('it begins with the same checks as the upgrade', async () => {
   const { fake } = await rehearse()
   const flags = { scriptUrl: 'http://bootstrap.example/upgrade.sh' }
   const firstChecks = ({ stages }: DcosPlan) =>
-    stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check.ask] : [])) ?? []
+    stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check.type] : [])) ?? []
   // The rehearsal's own step downloads the script.
   const ofUpgrade = firstChecks(await planUpgrade(fake.ctx, flags)).filter(ask => ask !== 'script-reachable')
 
@@ -107,7 +107,9 @@ test('it lists the problems of the cluster and of all nodes at once, and exits w
 test('a suggestion that many problems share does not crowd out another', () => {
   const remedies = [...Array(5).fill('free some space'), 'start the clock']
   const parts = remedies.map((_, index) => ({ kind: 'gate', id: `gate-${index}`, title: 'A check' }))
-  const gates = new Map(parts.map(({ id }, at) => [id, { is: 'unwell', verdict: { saw: 'no', remedy: remedies[at] } }]))
+  const gates = new Map(
+    parts.map(({ id }, at) => [id, { is: 'unwell', verdict: { observed: 'no', suggestion: remedies[at] } }]),
+  )
   const plan = { cluster: { name: 'orchard' }, notes: [], stages: [{ parts }] }
 
   const { error } = reportRehearsal({ run: 'run-1', plan, gates, status: { is: 'failed' } } as never, {})

@@ -18,8 +18,8 @@ const from = '2.1.1'
 const to = '2.2.1'
 const url = "http://bootstrap.example/it's/dcos_node_upgrade.sh?a=1&b=$(id)"
 
-const action = (node = 'm1', role: NodeRole = 'master'): Extract<Action, { do: 'upgrade-node' }> => ({
-  do: 'upgrade-node',
+const action = (node = 'm1', role: NodeRole = 'master'): Extract<Action, { type: 'upgrade-node' }> => ({
+  type: 'upgrade-node',
   node,
   role,
   script: { url, sha256: 'ab'.repeat(32), from, to },

@@ -7,7 +7,7 @@ import { upgradeNodeHandler } from '../../../../src/operations/upgrade/upgrade-n
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const action = {
-  do: 'upgrade-node',
+  type: 'upgrade-node',
   node: 'a1',
   role: 'agent',
   script: { url: 'http://127.0.0.1/script', sha256: '0'.repeat(64), from: '2.1.1', to: '2.2.1' },

@@ -112,11 +112,11 @@ export async function listMoments(): Promise<ReadonlyMap<string, Moment>> {
         { event: 'step-started', part: part.id },
         { event: 'step-finished', part: part.id, found: 'absent', evidence: '' },
       )
-      if (part.action.do === 'upgrade-node') upgraded.push(part.action.node)
+      if (part.action.type === 'upgrade-node') upgraded.push(part.action.node)
     } else if (part.kind === 'rolling') {
       for (const [index, { node, parts }] of part.lanes.entries()) {
         if (part.soakGate && index === part.canaries) await visit(part.soakGate)
-        events.push({ event: 'lane-started', rolling: part.id, node, because: '' })
+        events.push({ event: 'lane-started', rolling: part.id, node, reason: '' })
         for (const inner of parts) await visit(inner)
         events.push({ event: 'lane-finished', rolling: part.id, node })
       }
@@ -137,18 +137,18 @@ export async function askAt(
   for (const name of upgraded) Object.assign(scene.node(name), newRelease)
   const intactStore = { ...scene.store }
   change(scene)
-  if (check.ask === 'backup-fresh' && scene.backup !== 'none') await takeBackup(scene, intactStore)
+  if (check.type === 'backup-fresh' && scene.backup !== 'none') await takeBackup(scene, intactStore)
   const remember = async (changes: MemoryChanges) => void record({ event: 'remembered', changes })
   return ask(check, scene, Object.assign({ remember }, replayRunEvents(events))).catch(error => ({
-    well: false,
+    passed: false,
     unknown: true,
-    saw: errorMessage(error),
-    wanted: 'an answer',
+    observed: errorMessage(error),
+    expected: 'an answer',
   }))
 }
 
-const ask = async <A extends Check['ask']>(check: Extract<Check, { ask: A }>, { ctx }: Scene, state?: RunState) =>
-  gateChecks[check.ask](check, ctx, new AbortController().signal, false, state)
+const ask = async <A extends Check['type']>(check: Extract<Check, { type: A }>, { ctx }: Scene, state?: RunState) =>
+  gateChecks[check.type](check, ctx, new AbortController().signal, false, state)
 
 async function takeBackup({ ctx, id, backup }: Scene, store: Store): Promise<void> {
   const writer = createBackupWriter({

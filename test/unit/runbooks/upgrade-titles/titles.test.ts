@@ -39,16 +39,16 @@ test('so has every condition of still-healthy, and some gate is asked with each 
 
 describe.each(Object.entries(rowsByGate))('%s', (gateId, rows) => {
   test('passes without a warning in a healthy cluster', async () => {
-    const { well, warning, saw } = await askAt(await findMoment(gateId))
+    const { passed, warning, observed } = await askAt(await findMoment(gateId))
 
-    expect({ well, warning }, saw).toEqual({ well: true })
+    expect({ passed, warning }, observed).toEqual({ passed: true })
   })
 
   for (const { kind, when, change, culprit } of rows)
     test(`${kind} if ${when}`, async () => {
-      const { well, warning, saw } = await askAt(await findMoment(gateId), change)
+      const { passed, warning, observed } = await askAt(await findMoment(gateId), change)
 
-      expect(well, `${saw}; warning: ${warning}`).toBe(kind === 'only warns')
-      expect((well ? warning : saw) ?? '').toMatch(culprit)
+      expect(passed, `${observed}; warning: ${warning}`).toBe(kind === 'only warns')
+      expect((passed ? warning : observed) ?? '').toMatch(culprit)
     })
 })

@@ -37,9 +37,9 @@ describe('a loss', unless(ensembleUnavailable), () => {
       const env = { PATH: process.env.PATH, HOME: folder, XDG_STATE_HOME: join(folder, name) }
       hasKeyAlready(env.XDG_STATE_HOME)
       return (line: string) =>
-        new Promise<{ exit: unknown; stdout: string; says: string }>(resolve =>
+        new Promise<{ exit: unknown; stdout: string; message: string }>(resolve =>
           execFile(launcher, line.split(' '), { env, cwd: folder }, (error, stdout, stderr) =>
-            resolve({ exit: error?.code ?? 0, stdout, says: (stdout + stderr).replaceAll(/\s+/g, ' ') }),
+            resolve({ exit: error?.code ?? 0, stdout, message: (stdout + stderr).replaceAll(/\s+/g, ' ') }),
           ),
         )
     }
@@ -52,7 +52,7 @@ describe('a loss', unless(ensembleUnavailable), () => {
     return { chroot, zookeeper, cron, desk, remove, backUp }
   }
 
-  const failed = (text: string) => ({ exit: 3, says: expect.stringContaining(text) })
+  const failed = (text: string) => ({ exit: 3, message: expect.stringContaining(text) })
 
   test('is an error everywhere, until a person accepts it', async () => {
     const { cron, desk, remove, backUp } = await openSite()
@@ -66,7 +66,7 @@ describe('a loss', unless(ensembleUnavailable), () => {
     expect(await desk('backup verify')).toMatchObject(failed(loss))
     expect(await desk('restore latest --only zookeeper --plan')).toMatchObject({
       exit: 10,
-      says: expect.stringContaining(`dcosctl restore ${full} --only zookeeper`),
+      message: expect.stringContaining(`dcosctl restore ${full} --only zookeeper`),
     })
     expect(await cron('backup --unattended --accept loss --reason always')).toMatchObject({ exit: 2 })
 
@@ -86,7 +86,7 @@ describe('a loss', unless(ensembleUnavailable), () => {
     await backUp()
     expect(await desk(`restore ${small} --only path:/app --how mirror --confirm zk`)).toMatchObject({
       exit: 0,
-      says: expect.stringContaining('counts as normal: 31 znodes'),
+      message: expect.stringContaining('counts as normal: 31 znodes'),
     })
     expect(await cron('check')).toMatchObject({ exit: 0 })
     await remove(70, 95)
@@ -165,9 +165,9 @@ describe('a loss', unless(ensembleUnavailable), () => {
     const busy = await backUp()
 
     await Promise.all(entries.map(remove))
-    expect((await cron(`backup diff ${busy}`)).says).not.toContain('dcosctl restore')
+    expect((await cron(`backup diff ${busy}`)).message).not.toContain('dcosctl restore')
     await Promise.all(locks.map(remove))
-    expect(await cron('backup')).toMatchObject({ exit: 0, says: expect.not.stringContaining('doubtful') })
+    expect(await cron('backup')).toMatchObject({ exit: 0, message: expect.not.stringContaining('doubtful') })
   })
 
   test('is seen in a small application beside one that is too large to be walked', async () => {

@@ -20,7 +20,7 @@ describe('a night', unless(ensembleUnavailable), () => {
     breakIt(site: Site): unknown
     readonly exit: number
     /** On stderr. Without it, the night is silent. */
-    readonly says?: RegExp
+    readonly message?: RegExp
     readonly isTaken?: false
     /** The next night is silent, and `status` still has the warning. */
     readonly stands?: true
@@ -37,7 +37,7 @@ describe('a night', unless(ensembleUnavailable), () => {
           .then(site.empty)
           .then(() => site.night()),
       exit: 3,
-      says: /is suspect: it holds no znode/,
+      message: /is suspect: it holds no znode/,
     },
     {
       broken: 'the data, of which only a new ephemeral znode is left',
@@ -46,13 +46,13 @@ describe('a night', unless(ensembleUnavailable), () => {
         await site.addEphemeral()
       },
       exit: 3,
-      says: /is suspect: it holds no znode/,
+      message: /is suspect: it holds no znode/,
     },
     {
       broken: "the signing key's mode",
       breakIt: site => chmodSync(site.path('state/dcosctl/signing-key'), 0o640),
       exit: 3,
-      says: /does not count: not signed/,
+      message: /does not count: not signed/,
     },
     {
       broken: 'nothing, before the first key',
@@ -63,28 +63,28 @@ describe('a night', unless(ensembleUnavailable), () => {
       broken: 'the signing key, which is gone',
       breakIt: site => site.night().then(() => rmSync(site.path('state/dcosctl/signing-key'))),
       exit: 0,
-      says: /now has a key/,
+      message: /now has a key/,
     },
     {
       broken: "the file with the webhook's address",
       breakIt: site => Object.assign(site.file.notify.webhook, { url: { file: site.path('gone') }, on: ['failure'] }),
       exit: 0,
-      says: /A failure could not be reported/,
+      message: /A failure could not be reported/,
       stands: true,
     },
-    { broken: 'deleting in the bucket', breakIt: useLockedBucket, exit: 0, says: /did not delete/, stands: true },
+    { broken: 'deleting in the bucket', breakIt: useLockedBucket, exit: 0, message: /did not delete/, stands: true },
     {
       broken: 'the chroot',
       breakIt: site => Object.assign(site.file, { connect: `${site.file.connect}-typo` }),
       exit: 10,
-      says: /does not exist/,
+      message: /does not exist/,
       isTaken: false,
     },
   ]
 
   test.each(rows)(
     'with $broken broken ends with $exit everywhere',
-    async ({ breakIt, exit, says, isTaken, stands }) => {
+    async ({ breakIt, exit, message, isTaken, stands }) => {
       const site = await openSite()
       await breakIt(site)
       const [countBefore, startSeconds] = [site.countBackups(), Date.now() / 1000]
@@ -92,15 +92,15 @@ describe('a night', unless(ensembleUnavailable), () => {
 
       const night = await site.night()
 
-      expect(night).toEqual({ exit, stdout: '', stderr: says ? expect.anything() : '' })
-      expect(night.stderr.replaceAll(/\s+/g, ' ')).toMatch(says ?? /^$/)
+      expect(night).toEqual({ exit, stdout: '', stderr: message ? expect.anything() : '' })
+      expect(night.stderr.replaceAll(/\s+/g, ' ')).toMatch(message ?? /^$/)
       expect(site.countBackups()).toBe(countBefore + (isTaken === false ? 0 : 1))
       const pings = site.heard.map(({ url }) => url).filter(url => url.startsWith('/ping'))
       expect(pings).toEqual(['/ping/start', exit === 0 ? '/ping' : '/ping/fail'])
       expect([site.metric('last_exit_code'), site.metric('last_failed')]).toEqual([exit, Number(exit !== 0)])
       expect(site.metric('newest_good_timestamp_seconds') >= startSeconds).toBe(exit === 0)
       expect(site.metric('newest_good_timestamp_seconds')).not.toBeNaN()
-      if (exit === 0) expect(site.metric('last_warnings')).toBe(says ? 1 : 0)
+      if (exit === 0) expect(site.metric('last_warnings')).toBe(message ? 1 : 0)
       if (typeof site.file.notify.webhook.url === 'string')
         expect(JSON.parse(site.heard.find(({ url }) => url === '/hook')?.body ?? '')).toMatchObject({ exit })
       if (isTaken === false) return
@@ -109,8 +109,8 @@ describe('a night', unless(ensembleUnavailable), () => {
       if (!stands) return
       const next = await site.night('--json')
       expect(next).toMatchObject({ exit: 0, stderr: '' })
-      expect(JSON.parse(next.stdout).backupWarnings).toEqual([expect.stringMatching(says ?? '')])
-      expect((await site.start('status')).stdout.replaceAll(/\s+/g, ' ')).toMatch(says ?? '')
+      expect(JSON.parse(next.stdout).backupWarnings).toEqual([expect.stringMatching(message ?? '')])
+      expect((await site.start('status')).stdout.replaceAll(/\s+/g, ' ')).toMatch(message ?? '')
     },
   )
 

@@ -221,7 +221,7 @@ test(
 
 test('no rollback starts if its upgrade has gone on since the plan', unless(ensembleUnavailable), async () => {
   const ctx = worldAt(port)
-  const restart = step('restart', 'Restart', { do: 'restart-member', node: 'm1' })
+  const restart = step('restart', 'Restart', { type: 'restart-member', node: 'm1' })
   const plan = { ...planFor(ctx, upgrade), stages: [stage('members', 'Members', [restart])] }
   async function planRollback(run: string, ...later: RunEvent[]) {
     const journal = await createJournal(getRunFolder(getRunsFolder(process.env, 'orchard'), run), systemClock)

@@ -22,7 +22,7 @@ import { planFor } from '../killed/world.ts'
 afterEach(() => void vi.restoreAllMocks())
 
 const run = '2026-11-20T020000Z-7f3a'
-const stages = [stage('a3', 'a3', [step('hook', 'Run the hook', { do: 'run-hook', node: 'a3', hook: 'beforeNode' })])]
+const stages = [stage('a3', 'a3', [step('hook', 'Run the hook', { type: 'run-hook', node: 'a3', hook: 'beforeNode' })])]
 const command = { report: () => ({}) } as unknown as RunCommand
 
 async function openSite(webhookSettings = {}) {

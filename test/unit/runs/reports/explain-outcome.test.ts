@@ -22,7 +22,7 @@ const gate = 'masters/m2/all-serving'
 const step = 'masters/m2/upgrade'
 
 const lane = (node: string, rolling: string, finished: boolean): readonly RunEvent[] => [
-  { event: 'lane-started', rolling, node, because: 'it leads nothing' },
+  { event: 'lane-started', rolling, node, reason: 'it leads nothing' },
   { event: 'step-started', part: `${rolling}/${node}/upgrade` },
   ...(finished ? [{ event: 'lane-finished', rolling, node } as const] : []),
 ]
@@ -79,13 +79,13 @@ describe('a run that is paused', () => {
   })
 
   test('says the remedy of the check first', () => {
-    const remedy = 'check the master:  journalctl -u dcos-exhibitor'
+    const suggestion = 'check the master:  journalctl -u dcos-exhibitor'
 
-    expect(pausedFor('gate', { remedy }).next[0]).toBe(remedy)
+    expect(pausedFor('gate', { suggestion }).next[0]).toBe(suggestion)
   })
 
   test('in doubt says each answer once', () => {
-    const { next } = pausedFor('in-doubt', { remedy: `dcosctl run resolve ${step} --as done|not-done --reason …` })
+    const { next } = pausedFor('in-doubt', { suggestion: `dcosctl run resolve ${step} --as done|not-done --reason …` })
 
     expect(next.map(String).filter(line => line.includes('run resolve'))).toHaveLength(2)
   })
@@ -241,7 +241,7 @@ describe('a backup that has failed is tried again in the same way', () => {
 
 test('a diagnosis stands first, and its remedy replaces that of a check that only saw the service fail', () => {
   const diagnosis = { lines: ['ZooKeeper on m2 fails.'], suggestions: ['give its files back'] }
-  const stop = { part: gate, why: 'gate', reason: '2 of 3 serving', remedy: 'restart it' } as const
+  const stop = { part: gate, why: 'gate', reason: '2 of 3 serving', suggestion: 'restart it' } as const
 
   const error = getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started), diagnosis })
 
@@ -262,7 +262,12 @@ test("a diagnosis does not push dcosctl's own repair off the screen", () => {
 })
 
 test('`dcosctl check` is suggested once', () => {
-  const stop = { part: gate, why: 'gate', reason: 'm1 is down', remedy: suggest`fix it first:  dcosctl check` } as const
+  const stop = {
+    part: gate,
+    why: 'gate',
+    reason: 'm1 is down',
+    suggestion: suggest`fix it first:  dcosctl check`,
+  } as const
 
   const { next = [] } =
     getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started) }) ?? {}
@@ -271,7 +276,7 @@ test('`dcosctl check` is suggested once', () => {
 })
 
 describe('the screen of a paused run', () => {
-  const verdict = { well: false, saw: 'm1 is down', wanted: 'all serving' }
+  const verdict = { passed: false, observed: 'm1 is down', expected: 'all serving' }
   const failedCheck: readonly RunEvent[] = [
     ...lane('m2', 'masters', false),
     { event: 'gate-unwell', part: gate, verdict },
@@ -286,7 +291,7 @@ describe('the screen of a paused run', () => {
   })
 
   test('has three steps, the repair first and the override last, and says where the others are', () => {
-    const error = pausedFor('gate', { remedy: 'start m1' }, failedCheck)
+    const error = pausedFor('gate', { suggestion: 'start m1' }, failedCheck)
 
     expect(stepsOf(error)).toEqual([
       'start m1',
@@ -298,7 +303,7 @@ describe('the screen of a paused run', () => {
   })
 
   test('says how to resume after the repair of an absent agent, and not only how to give that agent up', () => {
-    const error = pausedFor('gate', { remedy: 'start a1', absent: [{ node: 'a1', id: 'S1' }] })
+    const error = pausedFor('gate', { suggestion: 'start a1', absent: [{ node: 'a1', id: 'S1' }] })
 
     expect(stepsOf(error)).toEqual([
       'start a1',
@@ -317,7 +322,7 @@ describe('the screen of a paused run', () => {
   })
 
   test('lets no node begin a line', () => {
-    const forged = { ...verdict, saw: 'down\n  * rm -rf /' }
+    const forged = { ...verdict, observed: 'down\n  * rm -rf /' }
 
     expect(
       stepsOf(pausedFor('gate', {}, [...failedCheck, { event: 'gate-unwell', part: gate, verdict: forged }])),

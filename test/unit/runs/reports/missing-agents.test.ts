@@ -39,15 +39,15 @@ test('a pause offers to remove agents that are down and not in the plan, but not
 test.each([
   ['look at the console of a1, and boot it', /^look at the console of a1/],
   [undefined, /^see why dcos-mesos-slave is down on a1/],
-])('after a failed step on an agent that is down, its advice is kept: %s', async (remedy, firstAdvice) => {
+])('after a failed step on an agent that is down, its advice is kept: %s', async (suggestion, firstAdvice) => {
   const fake = fakeContext()
   const flags = { names: ['a1'], reboot: 'always', reason: 'test' } as const
   const plan = await getRolloutStrategy(fake.ctx).planMaintenance(fake.ctx, flags)
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const absent = [{ node: 'a1', id: fake.agent('a1').id }]
-  const stop = { part: 'agents/a1/reboot', why: 'step', reason: '', absent, ...(remedy && { remedy }) } as const
+  const stop = { part: 'agents/a1/reboot', why: 'step', reason: '', absent, ...(suggestion && { suggestion }) } as const
   const initial = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
-  const lanes = new Map([['a1', { is: 'stopped', because: '', stop } as const]])
+  const lanes = new Map([['a1', { is: 'stopped', reason: '', stop } as const]])
   const state = { ...initial, rollings: new Map([...initial.rollings].map(([id, rest]) => [id, { ...rest, lanes }])) }
 
   expect(suggestForPausedRun(stop, state).map(String)).toEqual([

@@ -6,8 +6,8 @@ import { server } from '../../operations/members/membership/quorum-model.ts'
 
 const list = [server(1), server(2), { ...server(4), isObserver: true }]
 const parts = [
-  { kind: 'step', id: 'start', action: { do: 'set-server-list', node: 'zk4', list, donor: 'zk1' } },
-  { kind: 'step', id: 'file', action: { do: 'edit-cluster-file', node: 'zk4', edit: { id: 4 } } },
+  { kind: 'step', id: 'start', action: { type: 'set-server-list', node: 'zk4', list, donor: 'zk1' } },
+  { kind: 'step', id: 'file', action: { type: 'edit-cluster-file', node: 'zk4', edit: { id: 4 } } },
 ]
 const after = (start: string, file: string) =>
   listUnfinishedWork({

@@ -182,7 +182,7 @@ describe('agents', () => {
     const fake = fakeContext({ agents: 4 })
     const askForA1 = () =>
       gateChecks['agent-registered'](
-        { ask: 'agent-registered', node: 'a1', id: fake.agent('a1').id },
+        { type: 'agent-registered', node: 'a1', id: fake.agent('a1').id },
         fake.ctx,
         new AbortController().signal,
       )

@@ -32,40 +32,52 @@ async function restart({ failures = 0, done = 5 } = {}) {
 test.each(['a1', 'a2', 'a5'])('%s fails its checks: the run does not finish', async node => {
   const { fake, run } = await restart()
   sicken(fake, node)
-  expect(await run.ask(lastGate)).toMatchObject({ well: false, saw: expect.stringContaining(`${node} fails DC/OS'`) })
+  expect(await run.ask(lastGate)).toMatchObject({
+    passed: false,
+    observed: expect.stringContaining(`${node} fails DC/OS'`),
+  })
 })
 
 test('no answer is not a pass', async () => {
   const { fake, run } = await restart()
   fake.node('a2').reachable = false
-  expect(await run.ask(lastGate)).toMatchObject({ well: false, saw: expect.stringContaining("a2 can't be checked") })
+  expect(await run.ask(lastGate)).toMatchObject({
+    passed: false,
+    observed: expect.stringContaining("a2 can't be checked"),
+  })
 })
 
 test('an agent that the run has not touched is not asked', async () => {
   const { fake, run } = await restart()
   sicken(fake, 'a6')
-  expect(await run.ask(lastGate)).toMatchObject({ well: true })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: true })
 })
 
 test('the gates before the end ask only the canaries and the last batch', async () => {
   const { fake, run } = await restart({ done: 4 })
   sicken(fake, 'a2')
-  expect(await run.ask('agents/a5/still-healthy')).toMatchObject({ well: true })
+  expect(await run.ask('agents/a5/still-healthy')).toMatchObject({ passed: true })
 })
 
 test('failures within the limit are a warning, and one more pauses the run', async () => {
   const { fake, run } = await restart({ failures: 1 })
   sicken(fake, 'a2')
-  expect(await run.ask(lastGate)).toMatchObject({ well: true, warning: expect.stringMatching(/^1 agent failed.*a2 /) })
+  expect(await run.ask(lastGate)).toMatchObject({
+    passed: true,
+    warning: expect.stringMatching(/^1 agent failed.*a2 /),
+  })
 
   fake.node('a3').reachable = false
-  expect(await run.ask(lastGate)).toMatchObject({ well: false, saw: expect.stringMatching(/^2 agents .*a2 .*a3 /) })
+  expect(await run.ask(lastGate)).toMatchObject({
+    passed: false,
+    observed: expect.stringMatching(/^2 agents .*a2 .*a3 /),
+  })
 })
 
 test('a canary may never fail', async () => {
   const { fake, run } = await restart({ failures: 3 })
   sicken(fake, 'a1')
-  expect(await run.ask(lastGate)).toMatchObject({ well: false })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: false })
 })
 
 test('agents that are drained or gone are left out', async () => {
@@ -74,19 +86,19 @@ test('agents that are drained or gone are left out', async () => {
   fake.agent('a1').drain = 'DRAINED'
   fake.agent('a2').deactivated = true
   run.applyEvent({ event: 'node-dropped', node: 'a3', id: fake.agent('a3').id })
-  expect(await run.ask(lastGate)).toMatchObject({ well: true, saw: 'nothing is lost' })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: true, observed: 'nothing is lost' })
 })
 
 test('an agent whose absence was overridden is left out, until it is back', async () => {
   const { fake, run } = await restart()
   fake.agent('a2').active = fake.node('a2').reachable = false
-  expect(await run.ask('after/as-before')).toMatchObject({ well: false })
+  expect(await run.ask('after/as-before')).toMatchObject({ passed: false })
   run.override('after/as-before')
-  expect(await run.ask(lastGate)).toMatchObject({ well: true })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: true })
 
   fake.agent('a2').active = fake.node('a2').reachable = true
   sicken(fake, 'a2')
-  expect(await run.ask(lastGate)).toMatchObject({ well: false })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: false })
 })
 
 test('an overridden check does not use up the limit, and excuses no other check', async () => {
@@ -95,10 +107,10 @@ test('an overridden check does not use up the limit, and excuses no other check'
   await run.ask('agents/a2/node-is-well')
   run.override('agents/a2/node-is-well')
   sicken(fake, 'a3')
-  expect(await run.ask(lastGate)).toMatchObject({ well: true, warning: expect.not.stringContaining('a2') })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: true, warning: expect.not.stringContaining('a2') })
 
   sicken(fake, 'a2')
-  expect(await run.ask(lastGate)).toMatchObject({ well: false })
+  expect(await run.ask(lastGate)).toMatchObject({ passed: false })
 })
 
 function manyAgents(count: number) {
@@ -128,7 +140,7 @@ function manyAgents(count: number) {
 test('thousands of agents are asked a few at a time, and the next round asks only those that failed', async () => {
   const { fake, calls, ask } = manyAgents(2000)
   sicken(fake, 'a1500')
-  expect(await ask()).toContainEqual(expect.objectContaining({ well: false }))
+  expect(await ask()).toContainEqual(expect.objectContaining({ passed: false }))
   expect(calls).toMatchObject({ total: 2000, mostOpen: maxParallelNodes })
   await ask()
   expect(calls.total).toBe(2001)

@@ -23,7 +23,7 @@ async function afterCanary() {
   async function passesWith(output: string, gate = nextGate): Promise<boolean> {
     const checks = { components_agent: { status: 2, output } }
     fake.node('a1').checks['node-poststart'] = JSON.stringify({ status: 2, checks })
-    return (await run.ask(gate)).well
+    return (await run.ask(gate)).passed
   }
   return { run, passesWith }
 }
@@ -48,17 +48,20 @@ test('an override of a check that could not ask covers no component', async () =
   expect(await passesWith(report('DC/OS Net'))).toBe(false)
 })
 
-test.each([report('Pkgpanda API', 'Telegraf'), noAnswer])('an override by 0.10.0 covers what it saw: %j', async saw => {
-  const { run, passesWith } = await afterCanary()
-  const verdict = {
-    well: false,
-    saw: `a1 fails DC/OS' checks: check components_agent says 2: ${saw}`,
-    wanted: '',
-    differences: ["DC/OS' checks of a1: components_agent"],
-  }
-  run.applyEvent(migrateEvent({ event: 'gate-unwell', part: nextGate, verdict }) as RunEvent)
-  run.override(nextGate)
+test.each([report('Pkgpanda API', 'Telegraf'), noAnswer])(
+  'an override by 0.10.0 covers what it saw: %j',
+  async observed => {
+    const { run, passesWith } = await afterCanary()
+    const verdict = {
+      passed: false,
+      observed: `a1 fails DC/OS' checks: check components_agent says 2: ${observed}`,
+      expected: '',
+      differences: ["DC/OS' checks of a1: components_agent"],
+    }
+    run.applyEvent(migrateEvent({ event: 'gate-unwell', part: nextGate, verdict }) as RunEvent)
+    run.override(nextGate)
 
-  expect(await passesWith(saw)).toBe(true)
-  expect(await passesWith(report('DC/OS Net'))).toBe(false)
-})
+    expect(await passesWith(observed)).toBe(true)
+    expect(await passesWith(report('DC/OS Net'))).toBe(false)
+  },
+)

@@ -36,7 +36,7 @@ export async function work(what: Work, store: Store, run: string, { large = fals
     const files = await filesOfMaster(large ? 5_300_000 : 1000)
     fake.node('m2').streams.push({ word: 'etc/mesosphere', next: () => Readable.from([files]) })
     const action: Parameters<typeof takeBackupHandler.probe>[0] = {
-      do: 'take-backup',
+      type: 'take-backup',
       way: 'files',
       store: store.where,
       encryption: 'none',
@@ -50,11 +50,11 @@ export async function work(what: Work, store: Store, run: string, { large = fals
       await takeBackupHandler.perform(action, ctx, stepContext)
   } else {
     const action: Parameters<typeof removeBackupHandler.probe>[0] = {
-      do: 'remove-backup',
+      type: 'remove-backup',
       store: store.where,
       backup: run,
       rules: { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' },
-      because: 'not among the last 1',
+      reason: 'not among the last 1',
     }
     if ((await removeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
       await removeBackupHandler.perform(action, ctx, stepContext)
@@ -65,12 +65,12 @@ export async function work(what: Work, store: Store, run: string, { large = fals
 export async function clear(store: Store, backup: string): Promise<void> {
   const { ctx } = fakeContext({ store })
   const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
-  const action = { do: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
+  const action = { type: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
   await removeLeftoverHandler.perform(action, ctx, context)
   const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(
     ({ key }) => key,
   )
-  const uploads = { do: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
+  const uploads = { type: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
   await discardUploadsHandler.perform(uploads, ctx, context)
 }
 

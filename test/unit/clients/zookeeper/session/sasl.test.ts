@@ -57,7 +57,7 @@ test.each([
   ['lets failed logins in', [challenge, null], /did not accept the SASL user chris/],
   ['has no SASL users', [null], /offers no SASL login/],
   ['wants another mechanism', [-115], /Kerberos, which dcosctl does not support/],
-])('a server that %s is refused, and gets no digest password', async (_, answers, says) => {
+])('a server that %s is refused, and gets no digest password', async (_, answers, message) => {
   const granted = Buffer.alloc(41)
   for (const [at, value] of [
     [0, 37],
@@ -81,7 +81,7 @@ test.each([
     openBatchClient({ endpoints, timeoutMs: 60_000, auth: new Secret('me:mine') }),
   )
 
-  expect(error.message).toMatch(says)
+  expect(error.message).toMatch(message)
   expect(String(Buffer.concat(received))).not.toMatch(/me:mine|secret/)
 })
 

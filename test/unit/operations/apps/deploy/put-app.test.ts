@@ -32,8 +32,8 @@ async function setUp(apps: Parameters<typeof fakeMarathon>[0] = []) {
 }
 beforeEach(() => setUp())
 
-const action = (more: Partial<Extract<Action, { do: 'put-app' }>> = {}): Extract<Action, { do: 'put-app' }> => ({
-  do: 'put-app',
+const action = (more: Partial<Extract<Action, { type: 'put-app' }>> = {}): Extract<Action, { type: 'put-app' }> => ({
+  type: 'put-app',
   kind: 'app',
   id: '/a',
   source,
@@ -113,7 +113,7 @@ describe('an app that is to be given back', () => {
 
     expect(await perform({ within: 0, mayStall: true })).toBe('Marathon still deploys /a')
 
-    const check = { ask: 'apps-settled', apps: ['/a'], pods: [], onlyWarns: true } as const
+    const check = { type: 'apps-settled', apps: ['/a'], pods: [], onlyWarns: true } as const
     expect(await appsSettledCheck(check, ctx)).toMatchObject({ onlyWarns: true, down: ['/a is being deployed'] })
   })
 
@@ -150,8 +150,8 @@ test('a pod is created by POST and set by PUT, from the spec in its status', asy
 })
 
 describe('an app that is to go', () => {
-  const gone = (was: string): Extract<Action, { do: 'remove-app' }> => ({
-    do: 'remove-app',
+  const gone = (was: string): Extract<Action, { type: 'remove-app' }> => ({
+    type: 'remove-app',
     kind: 'app',
     id: '/x',
     was,

@@ -28,11 +28,11 @@ const titlesOf = (plan: DcosPlan) => stepsOf(plan).map(({ title }) => title)
 
 async function run(plan: DcosPlan, ctx: ClusterContext, stepContext = contextOf(), within = 30): Promise<void> {
   for (const { action } of stepsOf(plan)) {
-    if (action.do === 'put-app')
+    if (action.type === 'put-app')
       await retryOnDeploymentLimit(putAppHandler).perform({ ...action, within }, ctx, stepContext)
-    if (action.do === 'remove-app') await removeAppHandler.perform(action, ctx, stepContext)
-    if (action.do === 'put-group') await putGroupHandler.perform(action, ctx, stepContext)
-    if (action.do === 'remove-group') await removeGroupHandler.perform(action, ctx, stepContext)
+    if (action.type === 'remove-app') await removeAppHandler.perform(action, ctx, stepContext)
+    if (action.type === 'put-group') await putGroupHandler.perform(action, ctx, stepContext)
+    if (action.type === 'remove-group') await removeGroupHandler.perform(action, ctx, stepContext)
   }
 }
 
@@ -119,7 +119,7 @@ test('executorResources survive creating, updating and scaling', async () => {
   expect(marathon.changes).toEqual(['POST /v2/apps', 'PUT /v2/apps/web'])
   await apply(app('/web', kept))
   await scaleAppHandler.perform(
-    { do: 'scale-app', kind: 'app', id: '/web', instances: 2, was: null, within: 5 },
+    { type: 'scale-app', kind: 'app', id: '/web', instances: 2, was: null, within: 5 },
     ctx,
     contextOf(),
   )
@@ -178,7 +178,7 @@ test.each([
   Object.assign(marathon.state, { startedAt: new Date(Date.now() + offsetMs).toISOString() })
   const planned = await plan(app('/web', { cpus: 900 }))
   const action = stepsOf(planned)[0]?.action
-  if (action?.do !== 'put-app') throw new Error('The plan updates no app.')
+  if (action?.type !== 'put-app') throw new Error('The plan updates no app.')
   await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow('rolls it back')
   await marathon.settle()
 
@@ -221,8 +221,8 @@ test('a stuck deployment holds up only its own apps, and those that depend on th
   await marathon.call('POST', '/v2/apps', app('/data/hungry', { cpus: 900 }))
   async function passes(definition: object) {
     const gates = (await plan(definition)).stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'gate'))
-    const checks = gates.flatMap(({ check }) => (check.ask === 'no-deployments' ? check : []))
-    return Promise.all(checks.map(async check => (await noDeploymentsCheck(check, ctx, contextOf().signal)).well))
+    const checks = gates.flatMap(({ check }) => (check.type === 'no-deployments' ? check : []))
+    return Promise.all(checks.map(async check => (await noDeploymentsCheck(check, ctx, contextOf().signal)).passed))
   }
 
   expect(await passes(app('/tools/wiki'))).toEqual([true, true])
@@ -273,9 +273,9 @@ test('while 100 deployments wait, it names them, cancels none, and goes on when 
   await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow(
     new RegExp(`100 deployments.*/full-0 waits for memory.*stop ${first}`),
   )
-  expect(await noDeploymentsCheck({ ask: 'no-deployments' }, ctx, contextOf().signal)).toMatchObject({
-    well: false,
-    saw: expect.stringContaining('100 running: /full-0 waits for memory'),
+  expect(await noDeploymentsCheck({ type: 'no-deployments' }, ctx, contextOf().signal)).toMatchObject({
+    passed: false,
+    observed: expect.stringContaining('100 running: /full-0 waits for memory'),
   })
   await run(planned, ctx, { ...contextOf(), log: () => void marathon.state.cancel(first) })
 

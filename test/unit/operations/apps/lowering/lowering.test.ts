@@ -287,7 +287,7 @@ describe('apps rollback', () => {
 
   test('keeps a healthy instance of the new version while it takes its traffic away', async () => {
     const cluster = withTemporaryApp(new FullCluster().add(web(3), 3), 4, 3)
-    const action = { do: 'scale-app', kind: 'app', id: '/web-next', instances: 1, was: null, within: 9 } as const
+    const action = { type: 'scale-app', kind: 'app', id: '/web-next', instances: 1, was: null, within: 9 } as const
     const { signal } = new AbortController()
 
     await scaleAppHandler.perform(action, cluster.ctx, {

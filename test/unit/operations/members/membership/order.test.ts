@@ -42,7 +42,7 @@ const plan = (...args: Parameters<typeof order>) =>
       donorNode: 'zk1',
       newMachines: [],
       editsByNode: new Map(),
-      deadChecks: args[0].dead.map(node => ({ ask: 'server-is-dead', node, from: 'zk1', hosts: [node], port: 3888 })),
+      deadChecks: args[0].dead.map(node => ({ type: 'server-is-dead', node, from: 'zk1', hosts: [node], port: 3888 })),
       standaloneNode: undefined,
     },
   })

@@ -63,7 +63,7 @@ async function ensemble(size: number) {
       fake.logIn().then(() => planMembershipChange(ctx, { add: [], remove: [], reason: 'test', ...request }, 'ann')),
     planRestart: () => fake.logIn().then(() => planEditedList(ctx, { reason: 'test' }, 'ann')),
     ask: (check: Check, isRetry = false) =>
-      gateChecks[check.ask](check as never, ctx, new AbortController().signal, isRetry),
+      gateChecks[check.type](check as never, ctx, new AbortController().signal, isRetry),
   }
 }
 
@@ -87,8 +87,8 @@ describe('a removal', () => {
 
     await expect(plan({ remove: ['zk2'] })).rejects.toThrow('zk3: 3.9.5 now, 3.8.6 at its next start')
     const checks = listChecks(await plan({ remove: ['zk2'], accept: ['other-release'] }))
-    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk3', accepted: '3.8.6' })
-    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk4' })
+    expect(checks).toContainEqual({ type: 'keeps-release', node: 'zk3', accepted: '3.8.6' })
+    expect(checks).toContainEqual({ type: 'keeps-release', node: 'zk4' })
   })
 
   test('needs an acceptance for clients, which it names', async () => {
@@ -106,7 +106,7 @@ describe('a removal', () => {
 
     Object.assign(ctx.file.members?.[1] ?? expect.unreachable(), { unit: undefined })
     const { stages } = await plan({ remove: ['zk2'], accept: ['connected-clients'] })
-    expect(stages[0]?.parts.at(-1)).toMatchObject({ action: { do: 'give-zookeeper-unit', node: 'zk2' } })
+    expect(stages[0]?.parts.at(-1)).toMatchObject({ action: { type: 'give-zookeeper-unit', node: 'zk2' } })
   })
 
   test('that is only shown knows which acceptance its run would lack', async () => {
@@ -150,12 +150,12 @@ describe('a removal', () => {
     const [, gate, edit] = stages.find(({ id }) => id.startsWith('retire'))?.parts ?? []
     const check = gate?.kind === 'gate' ? gate.check : expect.unreachable()
 
-    expect(edit).toMatchObject({ action: { do: 'edit-cluster-file' } })
-    expect(await ask(check)).toMatchObject({ well: true })
+    expect(edit).toMatchObject({ action: { type: 'edit-cluster-file' } })
+    expect(await ask(check)).toMatchObject({ passed: true })
     probeFinds('open')
-    expect(await ask(check)).toMatchObject({ well: false, saw: 'it is back, and answers zk1' })
+    expect(await ask(check)).toMatchObject({ passed: false, observed: 'it is back, and answers zk1' })
     prints(1, '/dev/tcp', '')
-    expect(await ask(check)).toMatchObject({ well: false, unknown: true })
+    expect(await ask(check)).toMatchObject({ passed: false, unknown: true })
   })
 
   test.each<[string, (fake: Awaited<ReturnType<typeof ensemble>>) => unknown]>([
@@ -193,20 +193,20 @@ describe('a replacement at the old address', () => {
 
     await expect(planCopy({})).rejects.toThrow(/copy of the installation of zk1.*3.9.5 now, 3.8.6 at its next start/s)
     const checks = listChecks(await planCopy({ accept: ['other-release'] }))
-    expect(checks).toContainEqual({ ask: 'keeps-release', node: 'zk1', accepted: '3.8.6' })
-    expect(checks).toContainEqual(expect.objectContaining({ ask: 'same-as-model', acceptedRelease: '3.8.6' }))
+    expect(checks).toContainEqual({ type: 'keeps-release', node: 'zk1', accepted: '3.8.6' })
+    expect(checks).toContainEqual(expect.objectContaining({ type: 'same-as-model', acceptedRelease: '3.8.6' }))
   })
 
   test('names all that is wrong with the machine, and its gate sees data that came later', async () => {
     const { plan, member, prints, ask } = await ensemble(3)
     member(3).process = undefined
-    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: true })
+    expect(await ask({ type: 'machine-is-empty', node: 'zk3' })).toMatchObject({ passed: true })
     prints(3, 'snapshot.0', 'data=/data/version-2\nprograms=/opt/lib\n')
 
     await expect(plan(request)).rejects.toThrow(
       /data in .data.version-2.*lacks Java and ZooKeeper's package.*other programs.*no address of zk1/,
     )
-    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
+    expect(await ask({ type: 'machine-is-empty', node: 'zk3' })).toMatchObject({ passed: false })
   })
 
   test.each(['port=2181', 'server=70', 'data=/data/version-2'])(
@@ -219,7 +219,7 @@ describe('a replacement at the old address', () => {
         `${line}
 `,
       )
-      expect(await ask({ ask: 'machine-is-empty', node: 'zk3' }, true)).toMatchObject({ well: false })
+      expect(await ask({ type: 'machine-is-empty', node: 'zk3' }, true)).toMatchObject({ passed: false })
     },
   )
 
@@ -293,8 +293,8 @@ describe('the gates', () => {
   const nodes = ['zk1', 'zk2', 'zk3', 'zk4']
   const list = listOf(1, 2, 3, 4)
   const lists = [list, listOf(1, 2, 3)]
-  const canStop = { ask: 'server-can-stop', node: 'zk2', nodes, lists, isOutageAccepted: false } as const
-  const hasJoined = { ask: 'server-has-joined', node: 'zk3', nodes, list } as const
+  const canStop = { type: 'server-can-stop', node: 'zk2', nodes, lists, isOutageAccepted: false } as const
+  const hasJoined = { type: 'server-has-joined', node: 'zk3', nodes, list } as const
 
   test.each<[Check, string, boolean]>([
     [canStop, 'leader follower follower follower', true],
@@ -307,32 +307,32 @@ describe('the gates', () => {
     [hasJoined, 'leader follower looking follower', false],
     [hasJoined, 'leader follower looking looking', true],
     [hasJoined, 'leader follower stopped looking', false],
-    [{ ask: 'servers-in-sync', nodes, list }, 'leader follower follower follower', true],
-    [{ ask: 'servers-in-sync', nodes, list }, 'leader follower follower observer', false],
-  ])('%#: $ask', async (check, modes, well) => {
+    [{ type: 'servers-in-sync', nodes, list }, 'leader follower follower follower', true],
+    [{ type: 'servers-in-sync', nodes, list }, 'leader follower follower observer', false],
+  ])('%#: $ask', async (check, modes, passed) => {
     const { ask, member, logIn } = await ensemble(4)
     await logIn()
     for (const [index, mode] of modes.split(' ').entries())
       Object.assign(member(index + 1), mode === 'stopped' ? { process: undefined } : { mode })
-    expect(await ask(check)).toMatchObject({ well })
+    expect(await ask(check)).toMatchObject({ passed })
   })
 
   test('see a list that somebody else has written', async () => {
     const { ask, edit } = await ensemble(4)
     edit([2], /server.4.*/, '')
-    expect(await ask({ ask: 'servers-have-lists', nodes, lists })).toMatchObject({ well: true })
+    expect(await ask({ type: 'servers-have-lists', nodes, lists })).toMatchObject({ passed: true })
     edit([2], /server.3.*/, '')
-    expect(await ask({ ask: 'servers-have-lists', nodes, lists })).toMatchObject({
-      well: false,
-      saw: 'zk2 has servers 1, 2',
+    expect(await ask({ type: 'servers-have-lists', nodes, lists })).toMatchObject({
+      passed: false,
+      observed: 'zk2 has servers 1, 2',
     })
   })
 
   test('wait for a key store', async () => {
     const { ask, prints } = await ensemble(3)
     prints(3, '-r "$path"', '/etc/a.jks\n')
-    const verdict = await ask({ ask: 'machine-has-files', node: 'zk3', paths: ['/etc/a.jks', '/etc/b.jks'] })
-    expect(verdict).toMatchObject({ well: false, saw: "zookeeper can't read /etc/a.jks" })
+    const verdict = await ask({ type: 'machine-has-files', node: 'zk3', paths: ['/etc/a.jks', '/etc/b.jks'] })
+    expect(verdict).toMatchObject({ passed: false, observed: "zookeeper can't read /etc/a.jks" })
   })
 })
 
@@ -449,8 +449,8 @@ describe('the ports of the servers that stay', () => {
 
     // Only a leader has 2888.
     prints(3, 'dependent', listening(2181, 2281))
-    expect(await ask(check)).toMatchObject({ well: true })
+    expect(await ask(check)).toMatchObject({ passed: true })
     prints(3, 'dependent', listening(2181))
-    expect(await ask(check)).toMatchObject({ well: false, saw: 'zk3 no longer listens on port 2281' })
+    expect(await ask(check)).toMatchObject({ passed: false, observed: 'zk3 no longer listens on port 2281' })
   })
 })

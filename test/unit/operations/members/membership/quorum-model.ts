@@ -79,13 +79,13 @@ export function playPlan(
     .flatMap(stage => stage.parts)
     .flatMap(part => (part.kind === 'rolling' ? shuffle(part.lanes).flatMap(lane => lane.parts) : [part]))
   for (const part of parts) {
-    if (part.kind === 'gate' && part.check.ask === 'servers-in-sync') {
+    if (part.kind === 'gate' && part.check.type === 'servers-in-sync') {
       const { nodes } = part.check
       writes = writes.map(holders => [...new Set([...holders, ...nodes])].toSorted())
     } else if (part.kind !== 'step') continue
-    else if (part.action.do === 'set-server-list') lists.set(part.action.node, part.action.list)
-    else if (part.action.do === 'retire-server') lists.delete(part.action.node)
-    else if (part.action.do === 'reconfig') {
+    else if (part.action.type === 'set-server-list') lists.set(part.action.node, part.action.list)
+    else if (part.action.type === 'retire-server') lists.delete(part.action.node)
+    else if (part.action.type === 'reconfig') {
       // ZooKeeper commits it with a quorum of both lists, and the newer list wins every election.
       for (const name of lists.keys()) lists.set(name, part.action.to)
       writes = []

@@ -27,7 +27,7 @@ async function removeThird(lines: readonly string[]) {
   }
   vi.mocked(withBatchClient).mockImplementation((_ctx, use) => use(client as never))
   const [from, to] = [[1, 2, 3].map(id => server(id)), [1, 2].map(id => server(id))]
-  const action = { do: 'reconfig', nodes: from.map(({ name }) => name), from, to } as const
+  const action = { type: 'reconfig', nodes: from.map(({ name }) => name), from, to } as const
 
   const error = await reconfigHandler
     .perform(action, {} as never, { signal: new AbortController().signal } as never)

@@ -141,11 +141,11 @@ describe('log.dirs', () => {
       },
       'new.properties names',
     ],
-  ])('are not guessed with %s', async ([, change, says]) => {
+  ])('are not guessed with %s', async ([, change, message]) => {
     const hosts = await startHosts()
     change(hosts)
 
-    expect(await hosts.refusalOf('k1,k2')).toContain(says)
+    expect(await hosts.refusalOf('k1,k2')).toContain(message)
   })
 
   test('of two brokers on one host are listed as the refusal advises', async () => {
@@ -169,10 +169,10 @@ describe('log.dirs', () => {
       live: [empty],
       options: { kafkaLogDirReports, keepsKafkaMessages: true, backupTimeMs: 0, nowMs: Date.now() },
     }
-    const says = `The log.dirs on k1 also have ${at('k1/more')}, which`
+    const message = `The log.dirs on k1 also have ${at('k1/more')}, which`
 
-    expect(() => assess(restore)).toThrow(says)
-    expect(assess({ ...restore, accept: ['missing-kafka-replicas'] }).text).toContain(says)
+    expect(() => assess(restore)).toThrow(message)
+    expect(assess({ ...restore, accept: ['missing-kafka-replicas'] }).text).toContain(message)
   })
 
   test('that the operator names must all have data', async () => {

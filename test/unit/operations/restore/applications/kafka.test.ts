@@ -304,8 +304,8 @@ describe('after a total loss', () => {
       { live: [stopped], replicas: replicaList.replaceAll(`${listedAtSeconds}`, `${listedAtSeconds - 599}`) },
       'last change',
     ],
-  ] as const)('an old list is refused: %#', ([more, says]) => {
-    expect(refusalOf({ ...afterLoss, ...more })).toContain(says)
+  ] as const)('an old list is refused: %#', ([more, message]) => {
+    expect(refusalOf({ ...afterLoss, ...more })).toContain(message)
   })
 
   test('the new cluster id of a broker that was started meanwhile must be replaced', () => {
@@ -351,8 +351,8 @@ describe('settings', () => {
     [{ 'retention.ms': '9' }, { 'retention.ms': '10' }, 'retention.ms from 9 to 10'],
     [{}, { 'retention.ms': '-1' }, 'retention.ms from the default to -1'],
     [{ 'min.insync.replicas': '2' }, {}, 'min.insync.replicas from 2 to the default'],
-  ] as const)('going from %o to %o is only named', ([now, then, says]) => {
-    expect(assess(between(now, then)).text).toContain(`go back: audit: ${says}.`)
+  ] as const)('going from %o to %o is only named', ([now, then, message]) => {
+    expect(assess(between(now, then)).text).toContain(`go back: audit: ${message}.`)
   })
 
   test("the brokers' retention counts too, and their other values are never shown", () => {

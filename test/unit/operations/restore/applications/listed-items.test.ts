@@ -157,30 +157,30 @@ describe.each([
     server: 'live_nodes/s1:8983_solr',
     znodes: { live_nodes: '', 'aliases.json': '', 'collections/c/state.json': solrState('old') },
     newer: { 'collections/c/state.json': solrState('old', 'new') },
-    says: '1 core (new)',
+    message: '1 core (new)',
   },
   {
     name: 'Pulsar',
     server: 'loadbalance/brokers/p1:8080',
     znodes: { 'loadbalance/brokers': '', 'managed-ledgers/public/default/persistent/orders': '1' },
     newer: { 'managed-ledgers/public/default/persistent/orders': '1 2' },
-    says: 'older metadata for 1 topic (orders)',
+    message: 'older metadata for 1 topic (orders)',
   },
   {
     name: 'HBase',
     server: 'rs/h1,16020,1',
     znodes: { rs: '', splitWAL: '', 'backup-masters': '', 'replication/peers/1': 'peer' },
     newer: { 'replication/rs/h1,16020,1/1/wal.7': '0' },
-    says: '1 queued WAL (wal.7)',
+    message: '1 queued WAL (wal.7)',
   },
   {
     name: 'Pinot',
     server: 'LIVEINSTANCES/Server_p1_8098',
     znodes: { IDEALSTATES: '', LIVEINSTANCES: '', 'STATEMODELDEFS/SegmentOnlineOfflineStateModel': '{}' },
     newer: { 'PROPERTYSTORE/SEGMENTS/t_OFFLINE/t_1': '{}' },
-    says: '1 segment (t_1)',
+    message: '1 segment (t_1)',
   },
-])('$name', ({ name, server, znodes, newer, says }) => {
+])('$name', ({ name, server, znodes, newer, message }) => {
   const below = (tree: Tree, added: object) =>
     change(tree, Object.fromEntries(Object.entries(added).map(([path, text]) => [`/a/b/${path}`, text])))
   const from = below(empty, znodes)
@@ -191,7 +191,7 @@ describe.each([
 
     expect(assess({ ...mirror, live: [run(from, `/a/b/${server}`)] }).text).toBe('')
     expect(refusalOf({ ...mirror, live: [run(later, `/a/b/${server}`)] })).toContain(`${name} runs on the data in /a/b`)
-    expect(refusalOf({ ...mirror, live: [later] })).toContain(says)
+    expect(refusalOf({ ...mirror, live: [later] })).toContain(message)
     expect(refusalOf({ ...mirror, live: [empty] })).toMatch(/stopped\?.*number is unknown/s)
   })
 })

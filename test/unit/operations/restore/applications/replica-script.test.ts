@@ -62,8 +62,8 @@ test.for([
   [replicaList.replace('done\n', ''), 'broker 1 was cut off'],
   [listOfBroker1 + listOfBroker1, 'line 10 lists __consumer_offsets-0 of broker 1 again'],
   [listOfBroker1.replace('later', '../later'), 'line 4 is not from the script'],
-] as const)('a bad list is refused: %#', ([text, says]) => {
-  expect(() => parseKafkaReplicaReport(text)).toThrow(says)
+] as const)('a bad list is refused: %#', ([text, message]) => {
+  expect(() => parseKafkaReplicaReport(text)).toThrow(message)
 })
 
 test('a changed list is read, or refused in words', async () => {

@@ -72,7 +72,7 @@ const actionsOf = (plan: DcosPlan) => partsOf(plan).flatMap(part => (part.kind =
 const checksOf = (plan: DcosPlan) => partsOf(plan).flatMap(part => (part.kind === 'gate' ? [part.check] : []))
 
 function askWhetherStopped(plan: DcosPlan, ctx: ClusterContext) {
-  const check = checksOf(plan).find(check => check.ask === 'applications-stopped')
+  const check = checksOf(plan).find(check => check.type === 'applications-stopped')
   if (!check) throw new Error('the plan has no such gate')
   return gateChecks['applications-stopped'](check, ctx, contextOf().signal)
 }
@@ -88,12 +88,12 @@ describe('by path', unless(ensembleUnavailable), () => {
   const plan = (ctx: ClusterContext, flags: Partial<RestoreFlags>) =>
     planRestore(ctx, backup, { only: 'path:/kafka', how: 'merge', reason: 'test', ...flags })
   async function run(planned: DcosPlan, ctx: ClusterContext) {
-    const action = actionsOf(parsePlan(JSON.parse(JSON.stringify(planned)))).find(one => one.do === 'restore-subtree')
+    const action = actionsOf(parsePlan(JSON.parse(JSON.stringify(planned)))).find(one => one.type === 'restore-subtree')
     if (!action) throw new Error('the plan restores no subtree')
-    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: true })
+    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ passed: true })
     await actionHandlers['restore-subtree'].perform(action, ctx, contextOf())
     expect(await actionHandlers['restore-subtree'].probe(action, ctx, contextOf())).toBe('in-place')
-    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: true })
+    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ passed: true })
   }
   const read = async (path: string) => atob((await held(await server.pipe(), path)).get(path)?.data ?? '')
   const write = async (path: string, text: string) =>
@@ -144,14 +144,14 @@ describe('by path', unless(ensembleUnavailable), () => {
 
     const broker = await server.pipe()
     await create(broker, '/kafka/brokers/ids/1', Buffer.from('{}'), 1)
-    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: false, saw: 'Kafka runs: broker 1' })
+    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ passed: false, observed: 'Kafka runs: broker 1' })
     await expect(plan(ctx, flags)).rejects.toThrow('Kafka runs on the data in /kafka: broker 1.')
 
     await write('/kafka/controller_epoch', '2002')
     await broker.close()
     expect(await askWhetherStopped(planned, ctx)).toMatchObject({
-      well: false,
-      saw: expect.stringContaining('has run since'),
+      passed: false,
+      observed: expect.stringContaining('has run since'),
     })
   })
 
@@ -166,7 +166,7 @@ describe('by path', unless(ensembleUnavailable), () => {
     })
 
     expect(noteTexts(planned).join()).toContain('past the live 2002')
-    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well: true })
+    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ passed: true })
   })
 
   test('a mirror with a list rebuilds the newer topic, and a second one keeps it', async () => {
@@ -250,7 +250,7 @@ describe('all of ZooKeeper', () => {
 
   test('gets a snapshot with the live leaders, after a gate', async () => {
     const { ctx, planned } = await plan('stopped', { accept: ['lose-clickhouse-parts', 'shorter-kafka-retention'] })
-    const action = actionsOf(planned).find(one => one.do === 'lay-zookeeper-image')
+    const action = actionsOf(planned).find(one => one.type === 'lay-zookeeper-image')
     if (!action) throw new Error('the plan stages nothing')
     const files = new Map<string, Buffer>()
     vi.spyOn(lockZnodes, 'buildLockZnodesForRestoredData').mockResolvedValue([])
@@ -275,15 +275,15 @@ describe('all of ZooKeeper', () => {
     expect(restored.has(`${topics}/later`)).toBe(false)
     expect(restored.get('/kafka/controller_epoch')?.text).toBe('1002')
     expect(planned.stages.find(({ id }) => id === 'swap')?.parts).toMatchObject([
-      { check: { ask: 'applications-stopped' } },
+      { check: { type: 'applications-stopped' } },
       { kind: 'during' },
     ])
   })
 
   test.for([
-    ['stopped', { well: true }],
-    ['running', { well: false, saw: expect.stringContaining('Kafka runs: broker 2') }],
-    [undefined, { well: false, unknown: true, remedy: expect.stringContaining('run abandon --reason') }],
+    ['stopped', { passed: true }],
+    ['running', { passed: false, observed: expect.stringContaining('Kafka runs: broker 2') }],
+    [undefined, { passed: false, unknown: true, suggestion: expect.stringContaining('run abandon --reason') }],
   ] as const)("without a login, the gate reads the members' files: %s", async ([live, verdict]) => {
     const { ctx, planned } = await plan('stopped', { accept: ['lose-clickhouse-parts', 'shorter-kafka-retention'] })
     const refusing = connectingTo(ctx, () =>
@@ -297,10 +297,10 @@ describe('all of ZooKeeper', () => {
   test.for([
     ['stopped', false],
     [undefined, true],
-  ] as const)('with a live tree that is %s, the gate passes without ZooKeeper: %s', async ([live, well]) => {
+  ] as const)('with a live tree that is %s, the gate passes without ZooKeeper: %s', async ([live, passed]) => {
     const accept = ['kafka-is-stopped', 'clickhouse-is-stopped', 'lose-clickhouse-parts', 'shorter-kafka-retention']
     const { ctx, planned } = await plan(live, { accept, exact: true })
 
-    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ well })
+    expect(await askWhetherStopped(planned, ctx)).toMatchObject({ passed })
   })
 })

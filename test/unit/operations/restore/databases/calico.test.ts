@@ -49,8 +49,8 @@ async function withCalico() {
       fetch(url + key, { method: 'PUT', body: new URLSearchParams(form) }),
     remove: (key: string) => fetch(`${url + key}?recursive=true`, { method: 'DELETE' }),
     list: async () => parseEtcdV2Keys(await (await fetch(`${url}/?recursive=true&sorted=true`)).text()),
-    restart: () => restartCalicoHandler.perform({ do: 'restart-calico', node: 'm1' }, cluster.ctx, step),
-    check: () => calicoNetworkCheck({ ask: 'calico-network', node: 'm1' }, cluster.ctx, step.signal, false),
+    restart: () => restartCalicoHandler.perform({ type: 'restart-calico', node: 'm1' }, cluster.ctx, step),
+    check: () => calicoNetworkCheck({ type: 'calico-network', node: 'm1' }, cluster.ctx, step.signal, false),
   }
 }
 
@@ -84,7 +84,8 @@ describe('with a real etcd', unless(etcdMissing()), () => {
       optionsFor('etcd'),
     )
     const [part] = plan.stages.at(-1)?.parts ?? []
-    if (part?.kind !== 'step' || part.action.do !== 'restore-etcd-v2-keys') throw new Error('The plan lacks the step.')
+    if (part?.kind !== 'step' || part.action.type !== 'restore-etcd-v2-keys')
+      throw new Error('The plan lacks the step.')
     await remove('/odd')
 
     expect(await restoreEtcdV2KeysHandler.perform(part.action, ctx, step)).toBe('4 keys')
@@ -118,14 +119,14 @@ describe('with a real etcd', unless(etcdMissing()), () => {
     znode.createdBy = 'a1'
     await put(network, { value: '{"name":"calico"}' })
     await restart()
-    expect([znode.createdBy, await check()]).toMatchObject(['a1', { well: true }])
+    expect([znode.createdBy, await check()]).toMatchObject(['a1', { passed: true }])
 
     await remove('/docker')
     await restart()
-    expect([znode.createdBy, await check()]).toMatchObject(['', { well: false }])
+    expect([znode.createdBy, await check()]).toMatchObject(['', { passed: false }])
 
     znode.createdBy = undefined
-    expect(await check()).toMatchObject({ well: true, saw: 'it never had one' })
+    expect(await check()).toMatchObject({ passed: true, observed: 'it never had one' })
   })
 
   test('only running units are restarted, and agents out of reach are named', async () => {

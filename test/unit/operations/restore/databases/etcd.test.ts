@@ -25,16 +25,16 @@ const beside = getSwapDataFolder('etcd', step.run)
 
 function stepsOf(ctx: ClusterContext, { stages }: DcosPlan) {
   const lay = stages.flatMap(({ parts }) => parts).find(part => part.kind === 'step')?.action
-  if (lay?.do !== 'lay-etcd-image') throw new Error('The plan stages nothing.')
+  if (lay?.type !== 'lay-etcd-image') throw new Error('The plan stages nothing.')
   const swap = { what: 'etcd', masters: lay.masters, backAfter: 60 } as const
   const steps = {
     lay,
     stage: () => layEtcdImageHandler.perform(lay, ctx, step),
-    stop: () => stopForSwapHandler.perform({ do: 'stop-for-swap', ...swap }, ctx, { ...step, finished: () => [lay] }),
-    swap: () => swapDataHandler.perform({ do: 'swap-data', ...swap }, ctx, step),
-    start: () => startAfterSwapHandler.perform({ do: 'start-after-swap', ...swap }, ctx, step),
+    stop: () => stopForSwapHandler.perform({ type: 'stop-for-swap', ...swap }, ctx, { ...step, finished: () => [lay] }),
+    swap: () => swapDataHandler.perform({ type: 'swap-data', ...swap }, ctx, step),
+    start: () => startAfterSwapHandler.perform({ type: 'start-after-swap', ...swap }, ctx, step),
     check: () =>
-      etcdRestoredCheck({ ask: 'etcd-restored', masters: lay.masters }, ctx, step.signal, false, {
+      etcdRestoredCheck({ type: 'etcd-restored', masters: lay.masters }, ctx, step.signal, false, {
         run: step.run,
         dropped: new Set(),
         held: new Set(),
@@ -69,7 +69,10 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
 
     const plan = await cluster.plan()
     const steps = stepsOf(cluster.ctx, plan)
-    expect(await steps.check()).toMatchObject({ well: false, saw: expect.stringContaining('lacks the restored data') })
+    expect(await steps.check()).toMatchObject({
+      passed: false,
+      observed: expect.stringContaining('lacks the restored data'),
+    })
     await steps.all()
     await cluster.untilHealthy()
 
@@ -82,7 +85,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     ])
     expect(JSON.stringify(plan)).not.toContain('secret')
     expect(steps.lay.room).toBe(getEtcdRequiredKib(cluster.snapshot.length))
-    expect(await steps.check()).toMatchObject({ well: true })
+    expect(await steps.check()).toMatchObject({ passed: true })
     for (const { name, path } of cluster.all) {
       expect(cluster.keys(name)).toBe(asInBackup)
       expect(readFileSync(path(`${beside}/old/default.etcd/member/snap/db`)).length).toBeGreaterThan(0)
@@ -92,13 +95,13 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
 
     // Clients go on writing and compacting, and the check still passes.
     cluster.etcdctl('m1', ['del', '/same'])
-    expect(await steps.check()).toMatchObject({ well: true })
+    expect(await steps.check()).toMatchObject({ passed: true })
     cluster.etcdctl('m1', ['compact', '5'])
-    expect(await steps.check()).toMatchObject({ well: true })
+    expect(await steps.check()).toMatchObject({ passed: true })
 
     // A member that is alone answers, but is not healthy.
     for (const node of ['m1', 'm2']) await cluster.master(node).sh('systemctl stop dcos-etcd')
-    expect((await steps.check()).saw).toMatch(/m3 can't be checked|can't be checked[^;]*\(likewise (m2, )?m3\)/)
+    expect((await steps.check()).observed).toMatch(/m3 can't be checked|can't be checked[^;]*\(likewise (m2, )?m3\)/)
   })
 
   test("works from a member's own file, on masters where etcd has never run", async () => {
@@ -114,7 +117,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
 
     expect(noteTexts(plan)[1]).toMatch(/^The current etcd can't be read/)
     expect(fresh.etcdctl('m3', ['get', '/new', '--print-value-only'])).toBe('new-secret\n')
-    expect(await steps.check()).toMatchObject({ well: true })
+    expect(await steps.check()).toMatchObject({ passed: true })
   })
 
   test('that is cut off before its mark puts the old data back, even if etcd then does not come up', async () => {
@@ -149,16 +152,16 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
 
     const staged = m1.read(laid)
     m1.write(laid, staged.replace('keys=3', 'keys=4'))
-    expect((await steps.check()).saw).toBe('m1 has 3 keys instead of the restored 4')
+    expect((await steps.check()).observed).toBe('m1 has 3 keys instead of the restored 4')
     m1.write(laid, staged.replace('revision=4', 'revision=9'))
-    expect((await steps.check()).saw).toBe('m1 is at revision 4, before the restored 9')
+    expect((await steps.check()).observed).toBe('m1 is at revision 4, before the restored 9')
 
     m1.write(laid, staged)
     await m1.sh(
       `systemctl stop dcos-etcd; cd ${etcdRoot}; rm -r default.etcd; mv ${beside}/old/* .; systemctl start dcos-etcd`,
     )
     await cluster.untilHealthy()
-    expect((await steps.check()).saw).toBe('m1 is a member of another etcd cluster than the restored one')
+    expect((await steps.check()).observed).toBe('m1 is a member of another etcd cluster than the restored one')
   })
 
   test('stages nothing if etcdctl fails, or only claims success', async () => {

@@ -41,7 +41,7 @@ const [saved, uploaded] = [getSavedIamDumpPath(run), getUploadedIamDumpPath(run)
 const restoreActionOf = ({ stages }: DcosPlan) => {
   const action = stages
     .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'step' ? [part.action] : [])))
-    .find(one => one.do === 'restore-iam')
+    .find(one => one.type === 'restore-iam')
   if (!action) throw new Error('The plan restores nothing.')
   return action
 }
@@ -66,9 +66,9 @@ async function setUp(version?: string) {
     logged,
     stepOf,
     plan,
-    save: () => saveIamHandler.perform({ do: 'save-iam', node: 'm1' }, ctx, stepOf('iam/save')),
+    save: () => saveIamHandler.perform({ type: 'save-iam', node: 'm1' }, ctx, stepOf('iam/save')),
     reload: (more?: Partial<StepContext>) =>
-      reloadIamHandler.perform({ do: 'reload-iam', node: 'm1' }, ctx, stepOf('iam/m1/reload', more)),
+      reloadIamHandler.perform({ type: 'reload-iam', node: 'm1' }, ctx, stepOf('iam/m1/reload', more)),
   }
 }
 
@@ -122,9 +122,9 @@ describe('the restore', () => {
   test('saves the database for root alone, loads the dump, and leaves no copy of it', async () => {
     const { ctx, m1, plan, save, stepOf, logged } = await setUp()
     const action = restoreActionOf(await plan())
-    const check = () => iamRestoredCheck({ ask: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
+    const check = () => iamRestoredCheck({ type: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
     m1.program('/opt/mesosphere/bin/iam-database-restore', `stat -c %a "$1" >/var/lib/mode; cat "$1" >${database}`)
-    expect(await check()).toMatchObject({ well: false, saw: expect.stringContaining('configs, users') })
+    expect(await check()).toMatchObject({ passed: false, observed: expect.stringContaining('configs, users') })
 
     logged.push(await save(), await restoreIamHandler.perform(action, ctx, stepOf('iam/restore')))
 
@@ -133,7 +133,7 @@ describe('the restore', () => {
     expect((await m1.sh('grep -rl secret /var/lib/dcosctl /run/dcosctl')).stdout).toBe(`${m1.path(saved)}\n`)
     expect(logged).toContain(`${saved} on m1`)
     expect(logged.join()).not.toContain('secret')
-    expect(await check()).toMatchObject({ well: true })
+    expect(await check()).toMatchObject({ passed: true })
     expect(await restoreIamHandler.probe(action, ctx, stepOf('iam/restore'))).toBe('in-place')
   })
 
@@ -157,7 +157,7 @@ describe('the restore', () => {
     await expect(restoreIamHandler.perform(action, ctx, stepOf('iam/restore'))).rejects.toThrow("can't be dumped")
 
     expect([m1.read(database), existsSync(m1.path(uploaded))]).toEqual([current, false])
-    expect(await iamAnswersCheck({ ask: 'iam-answers', node: 'm1' }, ctx, signal)).toMatchObject({ well: false })
+    expect(await iamAnswersCheck({ type: 'iam-answers', node: 'm1' }, ctx, signal)).toMatchObject({ passed: false })
   })
 
   test('a load that fails leads to its log, and going on without users names the danger at once', async () => {
@@ -167,11 +167,11 @@ describe('the restore', () => {
     m1.write(database, 'CREATE TABLE users (id INT8, uid STRING);\n')
 
     const error = await restoreIamHandler.perform(action, ctx, stepOf('iam/restore')).catch(thrown => thrown)
-    const verdict = await iamRestoredCheck({ ask: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
+    const verdict = await iamRestoredCheck({ type: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
 
-    expect(m1.read(getSuggestedArgs(error.remedy).at(-1) ?? '')).toBe('bad SQL\n')
-    expect(verdict).toMatchObject({ well: false, isFinal: true })
-    expect(String(verdict.remedy)).toContain('becomes administrator')
+    expect(m1.read(getSuggestedArgs(error.suggestion).at(-1) ?? '')).toBe('bad SQL\n')
+    expect(verdict).toMatchObject({ passed: false, isFinal: true })
+    expect(String(verdict.suggestion)).toContain('becomes administrator')
   })
 
   test('loads nothing that differs from what was sent', async () => {

@@ -34,7 +34,7 @@ beforeEach(async () => {
 
 const has = ({ schedules, ...spec }: typeof wanted) =>
   metronome.jobs.set(spec.id, { spec, schedules: new Map(schedules.map(one => [one.id, one])) })
-const action = (known: readonly string[]) => ({ do: 'put-job', id: 'report', source, was: known }) as const
+const action = (known: readonly string[]) => ({ type: 'put-job', id: 'report', source, was: known }) as const
 const look = (known: readonly string[]) => putJobHandler.probe(action(known), ctx, contextOf())
 const perform = (known: readonly string[]) => putJobHandler.perform(action(known), ctx, contextOf())
 
@@ -109,7 +109,7 @@ describe('a person’s matter', () => {
 })
 
 describe('a job that is to go', () => {
-  const gone = { do: 'remove-job', id: 'report', was } as const
+  const gone = { type: 'remove-job', id: 'report', was } as const
 
   test('is absent, removed, in place', async () => {
     has(before)

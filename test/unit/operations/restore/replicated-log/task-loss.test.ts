@@ -4,8 +4,8 @@ import { parseRegistry } from '../../../../../src/clients/mesos/registry.ts'
 import { describeTaskLoss } from '../../../../../src/operations/restore/replicated-log/preview.ts'
 
 const drained = { deactivated: true, drain_info: { state: 'DRAINED', config: {} } }
-const withAgent = (standing = {}) =>
-  parseRegistry({ slaves: { slaves: [{ info: { id: { value: 'S1' }, hostname: '192.0.2.1' }, ...standing }] } })
+const withAgent = (state = {}) =>
+  parseRegistry({ slaves: { slaves: [{ info: { id: { value: 'S1' }, hostname: '192.0.2.1' }, ...state }] } })
 const unreachable = parseRegistry({
   unreachable: { slaves: [{ id: { value: 'S1' }, timestamp: { nanoseconds: 1 }, ...drained }] },
 })

@@ -131,7 +131,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     return { ...world, marathon, faults, starts, open, plan, toRun, units, kafkaApp }
   }
 
-  const stops = (plan: DcosPlan) => listActions(plan).some(action => action.do === 'stop-schedulers')
+  const stops = (plan: DcosPlan) => listActions(plan).some(action => action.type === 'stop-schedulers')
 
   test.for(['marathon', 'metronome'])('%s is stopped, and starts with the restored znodes', async name => {
     const path = `/${name}/state/x`
@@ -385,8 +385,8 @@ test('Metronome is back once it has a leader', async () => {
   const fake = fakeContext()
   const ctx = withServices(fake.ctx, { 9000: fakeMetronome() })
 
-  expect(await verdictOf(fake, { ask: 'metronome-answers' })).toMatchObject({ well: false })
-  expect(await verdictOf({ ...fake, ctx }, { ask: 'metronome-answers' })).toMatchObject({ well: true })
+  expect(await verdictOf(fake, { type: 'metronome-answers' })).toMatchObject({ passed: false })
+  expect(await verdictOf({ ...fake, ctx }, { type: 'metronome-answers' })).toMatchObject({ passed: true })
 })
 
 describe('a Marathon that runs', () => {

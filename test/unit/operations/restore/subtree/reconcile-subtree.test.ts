@@ -157,12 +157,12 @@ describe(name, unless(why), () => {
         Buffer.from(data ?? '', 'base64').toString() === path ? 'as backed up' : 'as it was',
         acl.length,
       ])
-    return { top, wanted, shortly }
+    return { top, expected: wanted, shortly }
   }
 
   test('merge makes what is missing, and touches nothing that is there', async () => {
     const pipe = await server.pipe()
-    const { wanted, shortly } = await changedTree(pipe)
+    const { expected: wanted, shortly } = await changedTree(pipe)
 
     expect(await restored(pipe, wanted, { mode: 'merge', removesUpTo: 0n })).toMatchObject({ created: 2, set: 0 })
 
@@ -179,7 +179,7 @@ describe(name, unless(why), () => {
 
   test('overwrite also sets data and ACLs that differ, and leaves what the backup has not', async () => {
     const pipe = await server.pipe()
-    const { wanted, shortly } = await changedTree(pipe)
+    const { expected: wanted, shortly } = await changedTree(pipe)
 
     expect(await restored(pipe, wanted, overwrite)).toMatchObject({ created: 2, set: 1, acls: 1, removed: 0 })
 
@@ -191,7 +191,7 @@ describe(name, unless(why), () => {
 
   test('mirror also removes what the backup has not, children first', async () => {
     const pipe = await server.pipe()
-    const { top, wanted } = await changedTree(pipe)
+    const { top, expected: wanted } = await changedTree(pipe)
 
     expect(await restored(pipe, wanted, mirror)).toMatchObject({ removed: 2 })
 
@@ -202,7 +202,7 @@ describe(name, unless(why), () => {
 
   test('mirror leaves what was created after the plan, ephemerals of living sessions, and what they stand under', async () => {
     const pipe = await server.pipe()
-    const { top, wanted } = await changedTree(pipe)
+    const { top, expected: wanted } = await changedTree(pipe)
     const { upTo } = await compareSubtree(pipe, wanted, mirror)
     await create(pipe, `${top}/extra/later`)
     await create(pipe, `${top}/lock`)
@@ -427,7 +427,7 @@ describe(name, unless(why), () => {
   test('who writes between the comparison and the change is not written over: it is compared again', async () => {
     const pipe = await server.pipe()
     const writer = await server.pipe()
-    const { top, wanted } = await changedTree(pipe)
+    const { top, expected: wanted } = await changedTree(pipe)
     const said: string[] = []
     let isOvertaken = false
     const overtaking = new Proxy(pipe, {
@@ -459,7 +459,7 @@ describe(name, unless(why), () => {
 
   test.each(['other', 'extra/deep'])('data that is set after the comparison is not lost: %s', async name => {
     const pipe = await server.pipe()
-    const { top, wanted } = await changedTree(pipe)
+    const { top, expected: wanted } = await changedTree(pipe)
     const [path, theirData] = [`${top}/${name}`, Buffer.from('by somebody else')]
     const { difference } = await compareSubtree(pipe, wanted, mirror)
     await pipe.call(opCodes.setData, 'setData', to => to.string(path).buffer(theirData).int(-1))
@@ -526,7 +526,7 @@ describe(name, unless(why), () => {
 
   test('a driver that has lost the cluster changes nothing any more', async () => {
     const pipe = await server.pipe()
-    const { top, wanted } = await changedTree(pipe)
+    const { top, expected: wanted } = await changedTree(pipe)
     await create(pipe, `${top}-token`, Buffer.from('2'))
     const before = await held(pipe, top)
 

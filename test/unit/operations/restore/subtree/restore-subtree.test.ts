@@ -143,7 +143,7 @@ describe(name, unless(why), () => {
 
   function subtreeOf({ stages }: DcosPlan): SubtreeRestore {
     for (const part of stages.flatMap(({ parts }) => parts))
-      if (part.kind === 'step' && part.action.do === 'restore-subtree') return part.action
+      if (part.kind === 'step' && part.action.type === 'restore-subtree') return part.action
     throw new Error('the plan restores no subtree')
   }
   const context = (token = 1) => ({
@@ -155,11 +155,11 @@ describe(name, unless(why), () => {
     log: () => {},
   })
   const look = (subtree: SubtreeRestore) =>
-    actionHandlers['restore-subtree'].probe({ do: 'restore-subtree', ...subtree }, ctx, context())
+    actionHandlers['restore-subtree'].probe({ type: 'restore-subtree', ...subtree }, ctx, context())
   const perform = (subtree: SubtreeRestore, token?: number) =>
-    actionHandlers['restore-subtree'].perform({ do: 'restore-subtree', ...subtree }, ctx, context(token))
+    actionHandlers['restore-subtree'].perform({ type: 'restore-subtree', ...subtree }, ctx, context(token))
   const ask = (subtree: SubtreeRestore) =>
-    gateChecks['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, ctx, context().signal)
+    gateChecks['subtree-as-backup']({ type: 'subtree-as-backup', ...subtree }, ctx, context().signal)
 
   describe('its members', () => {
     /** These masters are the fork. The fake nodes answer `srvr`, so that all report the same count. */
@@ -278,18 +278,18 @@ describe(name, unless(why), () => {
   test('files of ZooKeeper 3.4: absent, then restored, then in place and well; data, ACLs and sequence numbers as they were', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/from-3.4' }))
     expect(await look(subtree)).toBe('absent')
-    expect(await ask(subtree)).toMatchObject({ well: false })
+    expect(await ask(subtree)).toMatchObject({ passed: false })
 
     await perform(subtree)
 
     expect(await look(subtree)).toBe('in-place')
-    expect(await ask(subtree)).toMatchObject({ well: true })
+    expect(await ask(subtree)).toMatchObject({ passed: true })
     const live = await held(await server.pipe(), '/from-3.4')
-    const wanted = znodes34.filter(
+    const expected = znodes34.filter(
       ({ path, stat }) =>
         stat.ephemeralOwner === '0x0' && !path.startsWith('/zookeeper') && !path.startsWith('/mesos/log_replicas/'),
     )
-    const seen = wanted.filter(({ acl }) => acl.some(({ scheme, perms }) => scheme === 'world' && perms & 1))
+    const seen = expected.filter(({ acl }) => acl.some(({ scheme, perms }) => scheme === 'world' && perms & 1))
     expect(seen.length).toBeGreaterThan(100)
     for (const { path, dataBase64, acl, persisted } of seen) {
       const found = live.get(`/from-3.4${path === '/' ? '' : Buffer.from(path).toString('latin1')}`)
@@ -329,8 +329,10 @@ describe(name, unless(why), () => {
     expect(await perform(subtree)).toContain(' 0 sequence counters set')
 
     expect(noteTexts(plan).join('\n')).toMatch(/NOT restored: \d+ sequence counters?, behind by: \/skipping/)
-    expect([await look(subtree), (await ask(subtree)).well]).toEqual(['in-place', true])
-    expect((await ask(subtreeOf(await planned('/', { into: '/skipping' })))).saw).toContain('reuse a sequence number')
+    expect([await look(subtree), (await ask(subtree)).passed]).toEqual(['in-place', true])
+    expect((await ask(subtreeOf(await planned('/', { into: '/skipping' })))).observed).toContain(
+      'reuse a sequence number',
+    )
   })
 
   test('a znode that may not be read needs an acceptance if the mode would change it, and the gate warns of it', async () => {
@@ -350,7 +352,7 @@ describe(name, unless(why), () => {
     expect(await listRisks('/extra', 'mirror')).toEqual([['unreadable-znodes', ['/extra/secret']]])
     const subtree = subtreeOf(await planned('/', { into: '/extra', how: 'mirror' }))
     await perform(subtree)
-    expect(await ask(subtree)).toMatchObject({ well: true, warning: expect.stringContaining('may not read them') })
+    expect(await ask(subtree)).toMatchObject({ passed: true, warning: expect.stringContaining('may not read them') })
   })
 
   test('the gate warns of an ephemeral znode that has come in the way since the plan', async () => {
@@ -359,7 +361,10 @@ describe(name, unless(why), () => {
 
     await perform(subtree)
 
-    expect(await ask(subtree)).toMatchObject({ well: true, warning: expect.stringMatching(/^not restored.*: \/held$/) })
+    expect(await ask(subtree)).toMatchObject({
+      passed: true,
+      warning: expect.stringMatching(/^not restored.*: \/held$/),
+    })
   })
 
   test('a driver whose token is not the one in ZooKeeper changes nothing', async () => {
@@ -378,7 +383,7 @@ describe(name, unless(why), () => {
     ['/a//b', {}, 'not the path of a znode'],
     ['/marathon', { into: 'relative' }, 'not the path of a znode'],
     ['/marathon', { node: 'm1' }, "--node can't be used with --only path"],
-  ] as const)('%s %o is refused', async ([path, over, says]) => {
-    await expect(planned(path, over)).rejects.toThrow(says)
+  ] as const)('%s %o is refused', async ([path, over, message]) => {
+    await expect(planned(path, over)).rejects.toThrow(message)
   })
 })

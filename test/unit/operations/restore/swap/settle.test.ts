@@ -35,12 +35,12 @@ function swapping(renames: number, disks = 1): Swapping {
   ).map(([name, root]) => ({ name, root, beside: join(root, '.dcosctl-restore-run') }))
   for (const { name, root, beside } of places) {
     mkdirSync(join(beside, 'old'), { recursive: true })
-    for (const [at, says] of [
+    for (const [at, message] of [
       [join(root, name, 'version-2'), 'old'],
       [join(beside, 'new', name), 'new'],
     ] as const) {
       mkdirSync(at, { recursive: true })
-      writeFileSync(join(at, 'says'), says)
+      writeFileSync(join(at, 'says'), message)
     }
   }
   writeFileSync(join(folder, 'laid'), 'image=x epoch=7 bytes=1\n')

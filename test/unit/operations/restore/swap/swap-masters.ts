@@ -103,12 +103,12 @@ function layOut(master: string): void {
   const folder = join(master, getSwapStateFolder('replicated-log', run))
   mkdirSync(folder, { recursive: true })
   for (const { subpath, name } of folders) {
-    for (const [place, says] of [
+    for (const [place, message] of [
       [join(master, root, subpath), 'old'],
       [join(beside, 'new', name), 'new'],
     ] as const) {
       mkdirSync(place, { recursive: true })
-      writeFileSync(join(place, 'says'), says)
+      writeFileSync(join(place, 'says'), message)
     }
   }
   execFileSync('chown', ['-R', owner, join(master, root)])

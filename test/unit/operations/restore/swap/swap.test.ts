@@ -16,9 +16,9 @@ import { contextOf, masters, type SwapMasters, swapMasters } from './swap-master
 const what = 'replicated-log'
 const patience = { backAfter: 60 }
 const steps = {
-  stop: { do: 'stop-for-swap', what, masters, ...patience },
-  swap: { do: 'swap-data', what, masters, ...patience },
-  start: { do: 'start-after-swap', what, masters },
+  stop: { type: 'stop-for-swap', what, masters, ...patience },
+  swap: { type: 'swap-data', what, masters, ...patience },
+  start: { type: 'start-after-swap', what, masters },
 } as const
 const [first, second] = [contextOf(1), contextOf(2)]
 const close = (stepContext: typeof first) => ({
@@ -67,7 +67,7 @@ test('without any mark all get their old data back', async () => {
 test('an image that a master has lost is copied again before anything is stopped', async () => {
   const swap = swapMasters()
   swap.loseImage('m2')
-  const image = { do: 'lay-log-image', masters, source: null, room: 1 } as const
+  const image = { type: 'lay-log-image', masters, source: null, room: 1 } as const
 
   await stopForSwapHandler.perform(steps.stop, swap.ctx, { ...first, finished: () => [image] })
 

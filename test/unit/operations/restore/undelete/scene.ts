@@ -77,7 +77,7 @@ function toClient(pipe: BatchClient) {
 export type Client = ReturnType<typeof toClient>
 
 export const getRestoreAction = (plan: DcosPlan) =>
-  listActions(plan).find(action => action.do === 'restore-subtree') ?? expect.unreachable()
+  listActions(plan).find(action => action.type === 'restore-subtree') ?? expect.unreachable()
 
 /** The servers write a snapshot after every 25 to 50 transactions. */
 export async function openScene(release: ServerRelease, memberCount = 1, jvmFlags: readonly string[] = []) {
@@ -115,13 +115,13 @@ export async function openScene(release: ServerRelease, memberCount = 1, jvmFlag
 
   /** Runs the step and its gate. */
   async function run(ctx: ClusterContext, planned: DcosPlan): Promise<void> {
-    const { do: _, ...restore } = getRestoreAction(planned)
-    await actionHandlers['restore-subtree'].perform({ do: 'restore-subtree', ...restore }, ctx, {
+    const { type: _, ...restore } = getRestoreAction(planned)
+    await actionHandlers['restore-subtree'].perform({ type: 'restore-subtree', ...restore }, ctx, {
       ...stepContext,
       token: 1,
     })
-    const check = { ask: 'subtree-as-backup', ...restore } as const
-    expect(await gateChecks['subtree-as-backup'](check, ctx, stepContext.signal)).toMatchObject({ well: true })
+    const check = { type: 'subtree-as-backup', ...restore } as const
+    expect(await gateChecks['subtree-as-backup'](check, ctx, stepContext.signal)).toMatchObject({ passed: true })
   }
 
   async function undelete(path: string, flags: Partial<RestoreFlags> = {}, ctx = cluster.open().ctx) {

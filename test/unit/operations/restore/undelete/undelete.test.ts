@@ -157,7 +157,7 @@ describe('an undelete', unless(ensembleUnavailable), () => {
 
     const quorum = planned.stages[0]?.parts[0]
     expect(await gateChecks['zookeeper-quorum'](quorum.check, open().ctx, stepContext.signal)).toMatchObject({
-      well: true,
+      passed: true,
     })
     await run(open().ctx, planned)
   })

@@ -233,7 +233,7 @@ test('whatever a znode holds, it is read without an error, and fits into a plan'
           path: '/',
           how: 'mirror',
         }
-        checkSchema.parse({ ask: 'volumes-kept', restored, accepted: [] })
+        checkSchema.parse({ type: 'volumes-kept', restored, accepted: [] })
       },
     ),
     { numRuns: 2000 },

@@ -136,11 +136,11 @@ describe('a restore that lacks a volume', () => {
 
     expect(textOf(decision)).toContain('way-back: Destroyed volumes will not return')
     expect(decision.accepted).toMatchObject([{ losses: [{ items: [expect.stringContaining('data_paused#')] }] }])
-    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ well: true })
+    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ passed: true })
     expect(await verdictOf(fake, { ...defined(decision.check), accepted: [] })).toMatchObject({
-      well: false,
+      passed: false,
       isFinal: true,
-      saw: expect.stringContaining('/data/paused'),
+      observed: expect.stringContaining('/data/paused'),
     })
   })
 
@@ -153,10 +153,10 @@ describe('a restore that lacks a volume', () => {
     expect(textOf(decision)).toContain(
       `stop: While deactivated, ${holder.name} can start no task. These have a volume there`,
     )
-    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ well: false })
+    expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ passed: false })
     holder.deactivated = true
     const again = { ...fake, ctx: { ...fake.ctx, cache: new Map() } }
-    expect(await verdictOf(again, defined(decision.check))).toMatchObject({ well: true })
+    expect(await verdictOf(again, defined(decision.check))).toMatchObject({ passed: true })
     // No rollback may activate what the operator has deactivated.
     expect(await decide(again, { keeps: true })).toMatchObject({ deactivate: [], keptOn: [holder.id] })
   })
@@ -244,11 +244,11 @@ describe('an agent that does not answer', () => {
     const { check, deactivate } = await decide(fake, { keeps: true }, recordedTree)
 
     expect(deactivate).toEqual([{ node: 'old-S7', id: 'old-S7' }])
-    expect(await verdictOf(fake, defined(check))).toMatchObject({ well: false, unknown: true })
-    const action = { do: 'deactivate-agent', node: 'old-S7', id: 'old-S7', keepsVolumes: true } as const
+    expect(await verdictOf(fake, defined(check))).toMatchObject({ passed: false, unknown: true })
+    const action = { type: 'deactivate-agent', node: 'old-S7', id: 'old-S7', keepsVolumes: true } as const
     expect(await deactivateAgentHandler.probe(action, fake.ctx, contextOf())).toBe('absent')
     await deactivateAgentHandler.perform(action, fake.ctx, contextOf())
-    expect(await verdictOf(fake, defined(check))).toMatchObject({ well: true })
+    expect(await verdictOf(fake, defined(check))).toMatchObject({ passed: true })
   })
 })
 
@@ -259,7 +259,7 @@ describe('a kept volume', () => {
     return found
   }
   const say = async ({ ctx }: FakeContext) =>
-    (await findVolumeProblems(ctx)).causes.map(({ says, next }) => [says, ...next].join('\n')).join('\n')
+    (await findVolumeProblems(ctx)).causes.map(({ message, next }) => [message, ...next].join('\n')).join('\n')
 
   test('keeps its agent from being activated without an acceptance, and no other agent', async () => {
     const { fake, holder, other } = keeping()
@@ -302,7 +302,7 @@ describe('a kept volume', () => {
       { znodes: readZnodes(older), path: '/', how: 'mirror' },
       readZnodes(recordedTree),
     )
-    const backUp = step('take', 'Back up', { do: 'back-up-before-restore', store: '/s', encryption: 'none' })
+    const backUp = step('take', 'Back up', { type: 'back-up-before-restore', store: '/s', encryption: 'none' })
     const plan = {
       ...resumablePlanFields('restore-zookeeper', ctx.file.cluster),
       ...{ title: 'Restore', notes: [], accepted: [], stages: [stage('way-back', 'Back up', [backUp])] },
@@ -339,15 +339,15 @@ describe('a kept volume', () => {
       fake.unreachableAgents = 1
 
       const {
-        saw,
-        well,
+        observed,
+        passed,
         unknown = false,
       } = await volumesKnownHealthCheck.ask(
         createHealthCheckDataSource(fake.ctx, contextOf().signal, { past: [], periodSeconds: 0 }),
         0,
       )
 
-      expect([saw, well, unknown]).toEqual([
+      expect([observed, passed, unknown]).toEqual([
         expect.stringContaining('no answer from old-S7'),
         deactivated,
         !deactivated,

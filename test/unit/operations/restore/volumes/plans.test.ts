@@ -119,7 +119,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
         tasks,
       })
       return verdictOf(fake, {
-        ask: 'apps-restarted',
+        type: 'apps-restarted',
         apps: [
           { id: '/toplevel', instances: 1 },
           { id: '/deleted', instances: 1 },
@@ -127,9 +127,13 @@ describe('on a real server', unless(ensembleUnavailable), () => {
       })
     }
 
-    expect(await ask(taskId)).toMatchObject({ well: true })
-    expect(await ask()).toMatchObject({ well: false, onlyWarns: true, saw: 'Still starting: /toplevel (0 of 1)' })
-    expect((await ask(taskId.replace(/1$/, '2'))).saw).toBe(
+    expect(await ask(taskId)).toMatchObject({ passed: true })
+    expect(await ask()).toMatchObject({
+      passed: false,
+      onlyWarns: true,
+      observed: 'Still starting: /toplevel (0 of 1)',
+    })
+    expect((await ask(taskId.replace(/1$/, '2'))).observed).toBe(
       'Still starting: /toplevel (0 of 1). Marathon has yet to end 1 newer task',
     )
   })
