@@ -256,7 +256,7 @@ export function buildBackupSteps(
     storeWritableGate(storeLocation, gateTiming),
     step('take', `Back up to ${storeLocation}`, {
       type: 'take-backup',
-      way: method,
+      method,
       store: storeLocation,
       encryption,
       absent,

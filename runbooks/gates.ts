@@ -189,4 +189,4 @@ export const memberSyncedGate = (gateTitle: string, node: NodeName, peers: Maste
   gate('member-is-filled', gateTitle, { type: 'member-is-filled', node, others: peers }, timing)
 
 export const agentActiveGate = (gateId: string, agentName: NodeName, agentId: string, timing: GateTiming): CheckGate =>
-  gate(gateId, `${agentName} is active`, { type: 'agent-standing', node: agentName, id: agentId, is: 'active' }, timing)
+  gate(gateId, `${agentName} is active`, { type: 'agent-state', node: agentName, id: agentId, is: 'active' }, timing)

@@ -111,7 +111,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, pr
       ]),
       ...(runbook === 'rebuild-member' ? [emptyTrialStage(rebuiltNodeAsList)] : []),
       stage('lay', 'Prepare an empty data folder', [
-        step('empty', `Prepare an empty data folder on ${node}`, { type: 'lay-empty-zookeeper', node, room: minKib }),
+        step('empty', `Prepare an empty data folder on ${node}`, { type: 'stage-empty-zookeeper', node, room: minKib }),
         ...prepareSteps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [

@@ -22,7 +22,9 @@ import { buildCalicoStage, etcdRestoredGate } from './restore-etcd.ts'
 import { buildRestoreIamParts } from './restore-iam.ts'
 import { keepVolumesParts } from './volumes.ts'
 
-type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-etcd-image' | 'lay-survivor-data'>
+type StageDataAction = ActionOf<
+  'stage-zookeeper-image' | 'stage-log-image' | 'stage-etcd-image' | 'stage-survivor-data'
+>
 type CheckOf<K extends Check['type']> = Extract<Check, { type: K }>
 
 export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'accepted'> {

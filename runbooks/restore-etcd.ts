@@ -17,7 +17,7 @@ import {
 } from './restore-zookeeper.ts'
 
 export interface RestoreEtcdOptions extends ReplaceMasterDataOptions {
-  readonly stageAction: ActionOf<'lay-etcd-image'>
+  readonly stageAction: ActionOf<'stage-etcd-image'>
 }
 
 export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {

@@ -19,7 +19,7 @@ import {
 } from './restore-zookeeper.ts'
 
 export interface RestoreReplicatedLogsOptions extends ReplaceMasterDataOptions {
-  readonly stageAction: ActionOf<'lay-log-image'>
+  readonly stageAction: ActionOf<'stage-log-image'>
 }
 
 export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOptions): DcosPlan {

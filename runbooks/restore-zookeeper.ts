@@ -112,7 +112,7 @@ const buildCommonZookeeperRestoreFields = ({
   onFailure: 'pause',
   cluster,
   title:
-    action.type === 'lay-zookeeper-image'
+    action.type === 'stage-zookeeper-image'
       ? `Restore ZooKeeper of ${cluster.name} from ${action.source.backup}`
       : `Undo restore ${action.source.run} of ${cluster.name}`,
   notes: toPlanNotes(notes),

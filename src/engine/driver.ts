@@ -73,7 +73,7 @@ export function createRunDriver(initialState: RunState, enginePorts: EnginePorts
 
   function halted(part: PartId): RunStopReason | undefined {
     journalFailureAbort.signal.throwIfAborted()
-    if (lock.lossSignal.aborted) return { part, why: 'claim-lost', reason: errorMessage(lock.lossSignal.reason) }
+    if (lock.lossSignal.aborted) return { part, why: 'lock-lost', reason: errorMessage(lock.lossSignal.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
     return undefined

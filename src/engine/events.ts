@@ -46,7 +46,7 @@ export type StepAbsentOrInPlace = z.infer<typeof stepPresence>
 const stop = z.object({
   /** The part at which the run stopped. */
   part,
-  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted', 'window', 'planned']),
+  why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'lock-lost', 'interrupted', 'window', 'planned']),
   /** The cause of the stop, in one or two sentences. */
   reason: text,
   /** A suggested fix, if the check or action has one. */

@@ -7,7 +7,7 @@ import type { RunStopReason } from './events.ts'
  * one part.
  */
 export const haltsWholeRun = ({ why: stopKind, stillRuns: stillRunsSuggestions }: RunStopReason): boolean =>
-  stopKind === 'interrupted' || stopKind === 'claim-lost' || (stopKind === 'step' && stillRunsSuggestions !== undefined)
+  stopKind === 'interrupted' || stopKind === 'lock-lost' || (stopKind === 'step' && stillRunsSuggestions !== undefined)
 
 /** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
 export async function runPartsUntilOneStops<P>(

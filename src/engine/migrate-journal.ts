@@ -12,7 +12,7 @@ const pathsWithOldFields = [[], ['verdict'], ['stop'], ['behind']]
 
 /** Gives one event today's fields, before it is validated. */
 export function migrateEvent(stored: unknown): unknown {
-  const event = pathsWithOldFields.reduce(renameOldFieldsAt, stored)
+  const event = renameLostLock(pathsWithOldFields.reduce(renameOldFieldsAt, stored))
   if (!isObject(event) || (event.event !== 'step-finished' && event.event !== 'brought-back'))
     return mapSuggestions(nameFailedComponents(event), each =>
       typeof each === 'string' ? parseSuggestionText(each) : each,
@@ -20,6 +20,12 @@ export function migrateEvent(stored: unknown): unknown {
   // Up to 0.9.0, only the evidence said which data a swap had started.
   const [, outcome] = / runs on .*, with the (new|old) data$/.exec(String(event.evidence)) ?? []
   return outcome ? { outcome, ...event } : event
+}
+
+/** Up to 0.10.0, the lock was called a claim. */
+function renameLostLock(event: unknown): unknown {
+  if (!isObject(event) || !isObject(event.stop) || event.stop.why !== 'claim-lost') return event
+  return { ...event, stop: { ...event.stop, why: 'lock-lost' } }
 }
 
 const failedVerdictSchema = z.looseObject({

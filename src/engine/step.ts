@@ -58,8 +58,8 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   try {
     await awaitUnlessAborted(driver.ports.lock.assertHeld(), driver.stopSignal)
   } catch (error) {
-    if (error instanceof LockLostError) return { part, why: 'claim-lost', reason: errorMessage(error) }
-    return { part, why: 'claim-lost', reason: `can't confirm the lock on the cluster: ${errorMessage(error)}` }
+    if (error instanceof LockLostError) return { part, why: 'lock-lost', reason: errorMessage(error) }
+    return { part, why: 'lock-lost', reason: `can't confirm the lock on the cluster: ${errorMessage(error)}` }
   }
   return driver.halted(part) ?? (await performAndRecord(driver, step))
 }

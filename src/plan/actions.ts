@@ -27,7 +27,7 @@ export const actionSchema = z.discriminatedUnion('type', [
 export type Action = Immutable<z.infer<typeof actionSchema>>
 export type ActionOf<D extends Action['type']> = Extract<Action, { type: D }>
 
-export type ZookeeperImageAction = ActionOf<'lay-zookeeper-image' | 'lay-kept-zookeeper'>
+export type ZookeeperImageAction = ActionOf<'stage-zookeeper-image' | 'stage-kept-zookeeper'>
 
 const traitsByName: ReadonlyMap<string, ActionTraits<never>> = new Map(
   actionSchema.options.map(({ shape, traits }) => [shape.type.value, traits]),

@@ -36,7 +36,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'scale-app': retryOnDeploymentLimit(handlers['scale-app']),
   'return-to-version': retryOnDeploymentLimit(handlers['return-to-version']),
   'remove-named-backup': withRecordingOfBackupRemoval(handlers['remove-named-backup']),
-  'lay-kept-zookeeper': handlers['lay-zookeeper-image'],
+  'stage-kept-zookeeper': handlers['stage-zookeeper-image'],
 }
 
 for (const [name, handler] of Object.entries(actionHandlers))

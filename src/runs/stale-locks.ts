@@ -23,7 +23,7 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, opera
   } catch (error) {
     const lockError = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
     const lockNamesProcess = lockError instanceof ClusterBusyError || lockError?.holder !== undefined
-    if (!lockError?.claim || !(await releaseIfStale(ctx, lockError.claim, lockNamesProcess))) throw error
+    if (!lockError?.lock || !(await releaseIfStale(ctx, lockError.lock, lockNamesProcess))) throw error
     return operation()
   }
 }

@@ -83,7 +83,7 @@ test.each<[what: string, ask: () => ReturnType<typeof verdictOf>]>([
       const { id: agent } = Object.assign(fake.agent('a1'), { drain: 'DRAINING' })
       const tasks = [{ id: 't', slave_id: agent, state: 'TASK_FINISHED' }]
       fake.frameworks.push({ id: 'f', name: typed, roles: ['r'], connected: false, tasks })
-      return verdictOf(fake, { type: 'agent-standing', node: 'a1', id: agent, is: 'drained' })
+      return verdictOf(fake, { type: 'agent-state', node: 'a1', id: agent, is: 'drained' })
     },
   ],
 ])('the name of %s is no command in what a check advises', async (_what, ask) => {

@@ -63,7 +63,7 @@ export async function takeBackup(
   { run, signal, log }: StepContext,
   beforeRestore?: Manifest['beforeRestore'],
 ): Promise<string> {
-  const { way, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
+  const { method, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
   // Look for gzip while the members are compared. The copy reports a failed login itself.
   for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
     ctx.hosts
@@ -138,8 +138,8 @@ export async function takeBackup(
       host: hostname(),
       ...verdict,
       ...(beforeRestore && { beforeRestore }),
-      way,
-      absent: way === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
+      way: method,
+      absent: method === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
     })
     const signatureStatusText =
       signingKeyStatus.kind === 'usable'

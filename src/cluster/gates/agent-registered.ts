@@ -103,7 +103,7 @@ export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id 
     : { passed: true, observed: 'it does not', expected: expectedText }
 }
 
-export const agentStandingCheck: GateCheck<'agent-standing'> = async (check, ctx) => {
+export const agentStateCheck: GateCheck<'agent-state'> = async (check, ctx) => {
   const { node, is: expectedState } = check
   const { mesos: mesosClient, id, agentStatus } = await fetchAgentStatus(ctx, check)
   if (agentStatus === expectedState) return { passed: true, observed: agentStatus, expected: expectedState }

@@ -43,15 +43,15 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const lost = unreachableAgents.filter(
     agent => !agent.deactivated && !isAgentExcused(getNodeName(agent)) && isWanted(agent),
   )
-  const agentStandings = [
+  const agentStates = [
     ...agents.map(listedAgent => ({ name: getAgentName(ctx, listedAgent), state: listedAgent.state })),
     ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, state: 'deactivated' as const })),
   ]
-  const active = new Set(agentStandings.flatMap(({ name, state }) => (state === 'active' ? [name] : [])))
-  const deactivatedNames = new Set(agentStandings.filter(isAgentDeactivated).map(({ name }) => name))
+  const active = new Set(agentStates.flatMap(({ name, state }) => (state === 'active' ? [name] : [])))
+  const deactivatedNames = new Set(agentStates.filter(isAgentDeactivated).map(({ name }) => name))
   const allNames: readonly NodeName[] =
     wantedNames === 'all-known'
-      ? [...new Set([...listConfiguredAgents(ctx), ...agentStandings.map(({ name }) => name)])]
+      ? [...new Set([...listConfiguredAgents(ctx), ...agentStates.map(({ name }) => name)])]
       : wantedNames
   const expectedNames = allNames.filter(agentName => !deactivatedNames.has(agentName) && !isAgentExcused(agentName))
   const machines = expectedNames.every(agentName => active.has(agentName)) ? [] : await findAgentsInMaintenance(ctx)
@@ -64,11 +64,7 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (inactiveNames.length === 0 && isNoneLost)
     return {
       passed: true,
-      observed: [
-        `${active.size} active`,
-        describeDeactivatedAgents(agentStandings),
-        describeMaintenance(maintenanceNames),
-      ]
+      observed: [`${active.size} active`, describeDeactivatedAgents(agentStates), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
       expected: expectedActiveText,
@@ -82,7 +78,7 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   if (lost.length > 0) problemMessages.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (unidentifiedLostCount > 0) problemMessages.push(`${unidentifiedLostCount} unreachable`)
   const [first] = [...inactiveNames, ...lost.flatMap(lostAgent => getNodeName(lostAgent) ?? [])]
-  const isOnlyInFile = asksAll && isNoneLost && !agentStandings.some(({ name }) => name === first)
+  const isOnlyInFile = asksAll && isNoneLost && !agentStates.some(({ name }) => name === first)
   const retiredHint = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(retiredHint, suggestUnitRestart(first, 'agent'))
   const suggestion =

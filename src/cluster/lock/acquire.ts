@@ -87,8 +87,8 @@ export async function refuseIfLockedInZookeeper(
   session: ZookeeperSession,
   runId: string,
 ): Promise<void> {
-  const { claim, holder } = await readLockState(session)
-  if (claim && claim.node.run !== runId) throw new ClusterLockedError(claim.node, holder?.node)
+  const { lock, holder } = await readLockState(session)
+  if (lock && lock.node.run !== runId) throw new ClusterLockedError(lock.node, holder?.node)
   const [blockingReadLock] = await listLiveReaders(ctx, session)
   if (blockingReadLock) throw readLockHeldError(blockingReadLock)
 }

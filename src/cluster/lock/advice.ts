@@ -138,13 +138,13 @@ export const suggestForOtherClusterLock = ({
 /** Adds suggestions for this workstation to a lock error. Other errors are returned unchanged. */
 export function addLockSuggestions(error: unknown, nameAndId: { readonly name: string; readonly id: string }): unknown {
   const lockError = error instanceof ClusterLockedError || error instanceof ClusterBusyError ? error : undefined
-  if (!lockError?.claim) return error
-  const { claim, code, message, state } = lockError
-  const lockOwner = lockError instanceof ClusterBusyError ? claim.who : lockError.holder?.who
+  if (!lockError?.lock) return error
+  const { lock, code, message, state } = lockError
+  const lockOwner = lockError instanceof ClusterBusyError ? lock.who : lockError.holder?.who
   const suggestions =
-    claim.cluster === nameAndId.id
-      ? suggestForLock(claim, lockOwner, getWorkstationInfo(nameAndId.name, claim.run))
-      : suggestForOtherClusterLock(claim)
-  const notes = [state, lockOwner ? undefined : getRunbookTraits(claim).abandonNote].filter(line => line !== undefined)
+    lock.cluster === nameAndId.id
+      ? suggestForLock(lock, lockOwner, getWorkstationInfo(nameAndId.name, lock.run))
+      : suggestForOtherClusterLock(lock)
+  const notes = [state, lockOwner ? undefined : getRunbookTraits(lock).abandonNote].filter(line => line !== undefined)
   return new DcosctlError(code, { what: message, state: notes.join('\n'), next: suggestions, cause: lockError })
 }

@@ -31,7 +31,7 @@ export async function explainOutageByActiveRun(
   if (!isFromOutage(error)) return error
   const busyError = await findActiveRun(refuseWhileBusy)
   if (!busyError) return error
-  const { run: runName, runbook, who } = busyError.claim
+  const { run: runName, runbook, who } = busyError.lock
   const outageMessage = error instanceof DcosctlError ? error.message : errorMessage(error)
   return new DcosctlError('REFUSED', {
     what: `${outageMessage.replace(/\.$/, '')}. The reason may be run ${runName} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,

@@ -31,14 +31,14 @@ export async function findLockHolder(
       ? findNewestDiskLock(listConfirmedDiskLocks(diskLocksResult.value))
       : undefined
   const driverOnDisks = diskLock && isDiskLockActive(diskLock) ? diskLock.record.who : undefined
-  if (zookeeperLockResult.status === 'fulfilled' && zookeeperLockResult.value.claim) {
-    const { claim, holder } = zookeeperLockResult.value
+  if (zookeeperLockResult.status === 'fulfilled' && zookeeperLockResult.value.lock) {
+    const { lock, holder } = zookeeperLockResult.value
     const inZookeeper = {
-      ...pickLockFields(claim.node),
+      ...pickLockFields(lock.node),
       driver: dropIfDead(holder?.node.who),
       where: 'ZooKeeper',
     } as const
-    if (diskLock?.record.run !== claim.node.run || diskLock.record.kind !== 'changing') return inZookeeper
+    if (diskLock?.record.run !== lock.node.run || diskLock.record.kind !== 'changing') return inZookeeper
     // A run that stops ZooKeeper can't keep its lock there up to date.
     const { state } = diskLock.record
     return {

@@ -24,7 +24,7 @@ async function tryToRelease(ctx: ClusterContext, runId: string): Promise<boolean
     return true
   } catch (error) {
     if (error instanceof LockNotHeldError) return true
-    if (error instanceof ClusterLockedError) return error.claim?.run !== runId
+    if (error instanceof ClusterLockedError) return error.lock?.run !== runId
     if (isZookeeperDownError(error) || error instanceof LockLostError || error instanceof LockUnconfirmedError)
       return false
     throw error

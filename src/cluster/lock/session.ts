@@ -123,7 +123,7 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
   const diskStates = await readDiskLocks(ctx)
   const activeDiskLock = listConfirmedDiskLocks(diskStates).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
-    claim => (claim.record.kind === 'changing' || isRestoreRunbook(claim.record.runbook)) && isDiskLockActive(claim),
+    lock => (lock.record.kind === 'changing' || isRestoreRunbook(lock.record.runbook)) && isDiskLockActive(lock),
   )
   if (activeDiskLock) throw new ClusterBusyError({ ...activeDiskLock.record, state: 'running' })
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
@@ -167,8 +167,8 @@ function ignoreDown(error: unknown): undefined {
 export async function refuseWhileRunIsActiveOrPaused(ctx: ClusterContext): Promise<void> {
   const [, { quorum }] = await Promise.all([refuseIfLockedOnDisks(ctx), probeQuorumAndReadOnlyMode(ctx)])
   if (quorum === 'none' && (await isZookeeperStoppedOnMajority(ctx))) return
-  const { claim, holder } = (await ignoreMissing(readZookeeperLock(ctx), isLoginOrAclRefusal).catch(ignoreDown)) ?? {}
-  if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
+  const { lock, holder } = (await ignoreMissing(readZookeeperLock(ctx), isLoginOrAclRefusal).catch(ignoreDown)) ?? {}
+  if (lock || holder) throw new ClusterLockedError(lock?.node, holder?.node)
 }
 
 /** Returns the state of the lock in ZooKeeper. */

@@ -127,7 +127,7 @@ async function takeAfterEndedRun<T>(ctx: ClusterContext, takeZookeeperLock: () =
   try {
     return await takeZookeeperLock()
   } catch (error) {
-    const blockingRunId = error instanceof ClusterLockedError ? error.claim?.run : undefined
+    const blockingRunId = error instanceof ClusterLockedError ? error.lock?.run : undefined
     if (blockingRunId === undefined || !(await hasRunReleasedDiskLock(ctx, blockingRunId))) throw error
     if (!(await releaseLockWithNewSession(ctx, blockingRunId))) throw error
     return takeZookeeperLock()

@@ -16,6 +16,6 @@ export async function diagnoseWithoutBackups(
     store: () => Promise.reject(new OperationError('it was not asked')),
   }
   const { collect: collectStatus } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
-  const { json, outage } = await collectStatus(contextWithoutStore, new Date(), { findsChanges })
-  return { causes: json.causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id)), outage }
+  const { causes, outage } = await collectStatus(contextWithoutStore, new Date(), { findsChanges })
+  return { causes: causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id)), outage }
 }

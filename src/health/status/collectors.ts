@@ -8,7 +8,7 @@ import { formatCauseLines } from '../causes/format-causes.ts'
 import { toEnsembleStatusJson, toStatusJson } from '../json.ts'
 import { countMesosQuorum, countZookeeperQuorum, describeLostQuorum } from '../quorum.ts'
 import { mapQueryResult, QueryCache } from './cached-query.ts'
-import type { ClusterStatus } from './cluster-status.ts'
+import type { ClusterStatus, DiagnosedCause } from './cluster-status.ts'
 import { getClusterStatus } from './dcos-status.ts'
 import { getEnsembleStatus } from './ensemble-status.ts'
 import { buildClusterStatusLayout, buildEnsembleStatusLayout, type StatusLayout } from './layout.ts'
@@ -16,6 +16,7 @@ import { formatStatusPage } from './page.ts'
 
 export interface CollectedStatus {
   readonly json: ReturnType<typeof toStatusJson | typeof toEnsembleStatusJson>
+  readonly causes: readonly DiagnosedCause[]
   /** Says which service is down, if one is. */
   readonly outage: string | undefined
   layOut(now: Date): StatusLayout
@@ -32,6 +33,7 @@ const ofCluster = (clusterStatus: ClusterStatus): CollectedStatus => ({
     describeLostQuorum('ZooKeeper', countZookeeperQuorum(clusterStatus.masters.map(({ zookeeper }) => zookeeper))) ??
     describeLostQuorum('Mesos', countMesosQuorum(clusterStatus.masters.map(({ mesos }) => mesos))),
   json: toStatusJson(clusterStatus),
+  causes: clusterStatus.causes,
   layOut: now => buildClusterStatusLayout(clusterStatus, now),
 })
 
@@ -45,6 +47,7 @@ const collectEnsemble: StatusCollector['collect'] = async (ctx, now, options) =>
   const modes = ensembleStatus.members.map(({ server }) => mapQueryResult(server, ({ mode }) => mode))
   return {
     json: toEnsembleStatusJson(ensembleStatus),
+    causes: ensembleStatus.causes,
     outage: describeLostQuorum('ZooKeeper', countZookeeperQuorum(modes)),
     layOut: shownAt => buildEnsembleStatusLayout(ensembleStatus, shownAt),
   }

@@ -192,11 +192,11 @@ export function buildDataSteps(
   const buildSurvivorAction = (
     kind: RestoredDataKind,
     dataChoice: DataChoice<SizedData>,
-  ): ActionOf<'lay-survivor-data'> | undefined =>
+  ): ActionOf<'stage-survivor-data'> | undefined =>
     dataChoice.origin === 'backup'
       ? undefined
       : {
-          type: 'lay-survivor-data',
+          type: 'stage-survivor-data',
           what: kind,
           masters,
           survivors: dataChoice.nodes,
@@ -213,7 +213,7 @@ export function buildDataSteps(
   return {
     data: {
       zookeeperAction: zkAction ?? {
-        type: 'lay-zookeeper-image',
+        type: 'stage-zookeeper-image',
         masters,
         source: zookeeperObject,
         at: backupZxidHex,
@@ -223,11 +223,16 @@ export function buildDataSteps(
         room: zookeeperDescription.roomKib,
         ...(edits && { edits }),
       },
-      mesosLogs: logs ?? { type: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
+      mesosLogs: logs ?? {
+        type: 'stage-log-image',
+        masters,
+        source: backup.logs.source,
+        room: backup.logs.data.roomKib,
+      },
       etcdAction:
         etcd ??
         (backup.etcd && {
-          type: 'lay-etcd-image',
+          type: 'stage-etcd-image',
           masters,
           source: backup.etcd.source,
           room: backup.etcd.data.roomKib,

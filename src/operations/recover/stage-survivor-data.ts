@@ -14,7 +14,7 @@ import { chooseData, type DataOnMaster, type Positioned } from './choose-data.ts
 import { describeEtcd, describeLogs } from './describe-data.ts'
 import { readEtcdDatabase, readExactTree, streamSavedData } from './master-data.ts'
 
-type StageAction = ActionOf<'lay-survivor-data'>
+type StageAction = ActionOf<'stage-survivor-data'>
 
 interface SavedCopy extends Positioned {
   stage(): Promise<string>
@@ -43,7 +43,7 @@ async function openSavedCopy(
   }
 }
 
-export const laySurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
+export const stageSurvivorDataHandler: ActionHandler<'stage-survivor-data'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, action, stepContext),
 
   /** Chooses again, because survivors with a quorum may have written more since the plan. */

@@ -150,18 +150,18 @@ export async function takeBackupBeforeChange(
   const { signal, log } = stepContext
   const timeLimit = fromMemoryWithin === undefined ? undefined : AbortSignal.timeout(fromMemoryWithin * 1000)
   const limitedSignal = timeLimit ? AbortSignal.any([signal, timeLimit]) : signal
-  const take = async (way: 'files' | 'api') =>
+  const take = async (method: 'files' | 'api') =>
     takeBackup(
-      toTakeBackup(action, way, await listObjects(ctx, action, way)),
+      toTakeBackup(action, method, await listObjects(ctx, action, method)),
       ctx,
       { ...stepContext, signal: limitedSignal, run: backupName },
       { run: stepContext.run, ...(back && { only: back.only }), ...(keepsVolumes && { keepsVolumes }) },
     )
-  const way = timeLimit ? 'api' : getBackupStrategyForClusterKind(ctx).defaultMethod
+  const method = timeLimit ? 'api' : getBackupStrategyForClusterKind(ctx).defaultMethod
   try {
     // A restore by path needs no access to the files, so the account may have none.
-    return await take(way).catch((error: unknown) => {
-      if (way === 'api' || !readsZookeeper(action) || signal.aborted || error instanceof StoreError) throw error
+    return await take(method).catch((error: unknown) => {
+      if (method === 'api' || !readsZookeeper(action) || signal.aborted || error instanceof StoreError) throw error
       log(`reading ZooKeeper through its API: ${errorMessage(error)}`)
       return take('api')
     })
@@ -180,13 +180,13 @@ export async function takeBackupBeforeChange(
 
 const toTakeBackup = (
   action: BackUpFirst,
-  way: 'files' | 'api',
+  method: 'files' | 'api',
   objects: readonly PlannedBackupObject[],
 ): ActionOf<'take-backup'> => ({
   type: 'take-backup',
   store: action.store,
   encryption: action.encryption,
-  way,
+  method,
   absent: [],
   // ZooKeeper itself is never left out.
   ...(readsZookeeper(action) && { mayLack: true }),
@@ -204,14 +204,14 @@ const listObjectsOf = (service: 'marathon' | 'metronome', { node }: { readonly n
 async function listObjects(
   ctx: ClusterContext,
   action: BackUpFirst,
-  way: 'files' | 'api',
+  method: 'files' | 'api',
 ): Promise<readonly PlannedBackupObject[]> {
   const listApps = async () => listObjectsOf('marathon', await findMarathonLeader(ctx))
   if (action.back?.only === 'metronome') return listObjectsOf('metronome', await findMetronomeLeader(ctx))
   if (!readsZookeeper(action)) return listApps()
-  const { from, orElse } = await discoverEnsembleFacts(ctx, way)
+  const { from, orElse } = await discoverEnsembleFacts(ctx, method)
   const apps = action.keepsVolumes || action.back?.only.startsWith('service:') ? await listApps().catch(() => []) : []
-  return [planZookeeperBackupObject(way, { from, orElse }), ...apps]
+  return [planZookeeperBackupObject(method, { from, orElse }), ...apps]
 }
 
 /** Returns the backup with which a run has begun, and the flags that open it. */

@@ -57,8 +57,8 @@ const backupObject = z.strictObject({
 export type PlannedBackupObject = Immutable<z.infer<typeof backupObject>>
 
 /** The backup method: copy the files of a running member, copy those of a stopped member, or read znode by znode. */
-const way = z.enum(['files', 'stopped', 'api'])
-export type BackupMethod = z.infer<typeof way>
+const methodSchema = z.enum(['files', 'stopped', 'api'])
+export type BackupMethod = z.infer<typeof methodSchema>
 
 /** The services that `--way stopped` stops on a master. */
 const service = z.enum(['zookeeper', 'mesos-master'])
@@ -110,7 +110,7 @@ export const backupActionSchemas = [
     store: singleLineSchema,
     encryption,
     // The backup method.
-    way: way.default('files'),
+    method: methodSchema.default('files'),
     objects: z.array(backupObject),
     /** Components that this cluster lacks or that are left out on purpose, each with the reason. */
     absent: z

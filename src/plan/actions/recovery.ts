@@ -45,7 +45,7 @@ export const recoveryActionSchemas = [
       action.startsEmpty.map(service => `move the database of ${service === 'iam' ? 'IAM' : service} aside`),
   }),
   /** Copies the newest data that the survivors have saved to every master, beside its own. */
-  declareAction('lay-survivor-data', {
+  declareAction('stage-survivor-data', {
     ...swap,
     survivors: names.min(1),
     /** The zxid, log position or revision that the plan saw. */

@@ -155,7 +155,7 @@ export const restoreActionSchemas = [
     settings: pinnedBackupObjectSchema.exactOptional(),
   }).withTraits({ describe: ({ settings }) => (settings ? [`with its settings in ${settings.backup}`] : []) }),
   /** Copies one snapshot of the backup's state to every master, beside its data. */
-  declareAction('lay-zookeeper-image', {
+  declareAction('stage-zookeeper-image', {
     source: pinnedBackupObjectSchema,
     /**
      * The last transaction that may be partly in the backup's snapshot, or null if that must be read from the files.
@@ -166,18 +166,18 @@ export const restoreActionSchemas = [
     describe: action => [...describeSource(action.source), `the state at ${action.at}`, ...describeEdits(action.edits)],
   }),
   /** The same from the data that an earlier run has set aside on a node. `sha256` is of its znodes. */
-  declareAction('lay-kept-zookeeper', {
+  declareAction('stage-kept-zookeeper', {
     source: z.strictObject({ run: runNameSchema, node: nodeNameSchema, sha256: sha256Schema }),
     ...zookeeperImageFields,
   }).withTraits({
     describe: action => [`the state at ${action.at}, from ${action.source.node}`, ...describeEdits(action.edits)],
   }),
   /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */
-  declareAction('lay-log-image', { masters: names, source: pinnedBackupObjectSchema.nullable(), room }).withTraits({
+  declareAction('stage-log-image', { masters: names, source: pinnedBackupObjectSchema.nullable(), room }).withTraits({
     describe: action => (action.source ? describeSource(action.source) : []),
   }),
   /** Builds a new etcd member from the snapshot on every master, beside its data. */
-  declareAction('lay-etcd-image', { masters: names, source: pinnedBackupObjectSchema, room }).withTraits({
+  declareAction('stage-etcd-image', { masters: names, source: pinnedBackupObjectSchema, room }).withTraits({
     describe: action => describeSource(action.source),
   }),
   /** Dumps the IAM database into a file on the master, for root alone. */
@@ -197,7 +197,7 @@ export const restoreActionSchemas = [
   /** Makes Bouncer and Admin Router on a master use the database's signing key. Stopped units stay stopped. */
   declareAction('reload-iam', { node: nodeNameSchema }).withTraits({ describe: () => ['only those that are running'] }),
   /** Prepares an empty data folder for one ZooKeeper server. */
-  declareAction('lay-empty-zookeeper', { node: nodeNameSchema, room }),
+  declareAction('stage-empty-zookeeper', { node: nodeNameSchema, room }),
   /** Creates a systemd unit for a server that was started by hand, without stopping it. */
   declareAction('give-zookeeper-unit', { node: nodeNameSchema }),
   /** Stops the services that use the data. A timer on each master starts them again. */

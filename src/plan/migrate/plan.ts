@@ -4,7 +4,7 @@ import { isObject } from '../../base/same-json.ts'
 import { sanitizeServiceName } from '../values.ts'
 import { addOmissionKinds } from './omissions.ts'
 import { parseSuggestionText } from './suggestion.ts'
-import { renameOldFields, renameOldFieldsAt } from './words.ts'
+import { renameActionOrCheck, renameOldFieldsAt } from './words.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -109,14 +109,14 @@ function migrateAsBefore({ followsScaling, ...check }: Fields, gateId: string): 
 }
 
 function migrateAction(stored: Fields): unknown {
-  const action = renameOldFields(stored)
+  const action = renameActionOrCheck(stored)
   if (action.type === 'take-backup') return addOmissionKinds(action)
   if (action.type === 'free-disk') return renameOldFieldsAt(action, ['nodes', 'items'])
   return action
 }
 
 function migrateCheck(stored: Fields, gateId: string): unknown {
-  const check = renameOldFields(stored)
+  const check = renameActionOrCheck(stored)
   return checkMigrations.get(check.type)?.(check, gateId) ?? check
 }
 

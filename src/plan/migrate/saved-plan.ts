@@ -44,9 +44,9 @@ function inferOptions(plan: DcosPlan): unknown {
     switch (action.type) {
       case 'upgrade-node':
         return { command: 'upgrade', scriptUrl: action.script.url }
-      case 'lay-zookeeper-image':
+      case 'stage-zookeeper-image':
         return { ...restore, only: 'zookeeper', at: action.at }
-      case 'lay-log-image':
+      case 'stage-log-image':
         return { ...restore, only: 'replicated-log', node: source ? null : (action.masters[0] ?? null) }
       case 'restore-subtree': {
         const { path, at, into } = action

@@ -11,11 +11,28 @@ const newFieldByOld = new Map([
   ['saw', 'observed'],
   ['says', 'message'],
   ['wanted', 'expected'],
+  ['way', 'method'],
   ['well', 'passed'],
 ])
 
+const newTypeByOld = new Map<unknown, string>([
+  ['agent-standing', 'agent-state'],
+  ['lay-empty-zookeeper', 'stage-empty-zookeeper'],
+  ['lay-etcd-image', 'stage-etcd-image'],
+  ['lay-kept-zookeeper', 'stage-kept-zookeeper'],
+  ['lay-log-image', 'stage-log-image'],
+  ['lay-survivor-data', 'stage-survivor-data'],
+  ['lay-zookeeper-image', 'stage-zookeeper-image'],
+])
+
+/** Gives an action or a check today's names. */
+export function renameActionOrCheck(stored: Fields): Fields {
+  const fields = renameOldFields(stored)
+  return { ...fields, type: newTypeByOld.get(fields.type) ?? fields.type }
+}
+
 /** Renames the keys of this object only, since objects further down may have keys that are not ours. */
-export const renameOldFields = (fields: Fields): Fields =>
+const renameOldFields = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [newFieldByOld.get(key) ?? key, value]))
 
 /** Renames the keys of the object at this path, and of each item where the path leads through a list. */

@@ -167,7 +167,7 @@ export async function planAndStartBackup(
  * it can start again, unless another run has begun in the meantime.
  */
 const hasLostReadLock = ({ outcome, state }: RunResult): boolean =>
-  state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'claim-lost'
+  state.plan.lock.startsWith('reading') && outcome.run === 'failed' && outcome.stop.why === 'lock-lost'
 
 /** If the second attempt can't begin, its error alone would read as if no backup had begun. */
 function addLostAttempt(error: Error, attempt: RunResult): Error {

@@ -41,7 +41,7 @@ const codes: { readonly [W in RunStopReason['why']]: ErrorCode } = {
   step: 'PAUSED_STEP',
   'in-doubt': 'PAUSED_DOUBT',
   budget: 'PAUSED_BUDGET',
-  'claim-lost': 'PAUSED_LOCK',
+  'lock-lost': 'PAUSED_LOCK',
   interrupted: 'INTERRUPTED',
   window: 'PAUSED_WINDOW',
   planned: 'PAUSED_PLANNED',
@@ -181,7 +181,7 @@ export function suggestForPausedRun(
           resumeSuggestion,
         ],
     budget: [suggest`see which nodes failed:  dcosctl run show`, resumeSuggestion],
-    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resumeSuggestion],
+    'lock-lost': [suggest`see who holds the lock:  dcosctl status`, resumeSuggestion],
     interrupted: [suggest`continue:  dcosctl run resume`],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
@@ -259,7 +259,7 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
 function formatRetryFlags(plan: Plan): ShellCommand[] {
   if (!getRunbookTraits(plan).isBackup) return []
   const backupMethodFlags = listTopLevelSteps(plan)
-    .flatMap(({ action }) => ('way' in action ? [action.way] : []))
+    .flatMap(({ action }) => ('method' in action ? [action.method] : []))
     .flatMap(backupMethod => (backupMethod === 'files' ? [] : shell`--way ${String(backupMethod)}`))
   return [...backupMethodFlags, ...formatAcceptFlags(plan.accepted)]
 }

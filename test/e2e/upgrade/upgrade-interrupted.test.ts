@@ -113,7 +113,7 @@ describe('an upgrade that is interrupted', unless(why), () => {
     const [paused] = all(records, 'run-paused').slice(-1)
     expect(ended.exit, ended.stderr).toBe(24)
     expect(ended.stderr).toContain('dcosctl run resume')
-    expect(paused?.stop.why).toBe('claim-lost')
+    expect(paused?.stop.why).toBe('lock-lost')
     expect(paused?.at).toBeLessThan(stillHeld)
     expect(records.at(-1)?.event.event).toBe('run-paused')
   })

@@ -97,7 +97,7 @@ test('the backup of a run is missed once the store has lost it', async () => {
   const ctx = { ...fakeContext({ store }).ctx, stateFolder: scratch() }
   const objects = [{ name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }] as const
   await actionHandlers['take-backup'].perform(
-    { type: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
+    { type: 'take-backup', method: 'files', store: store.where, encryption: 'none', objects, absent: [] },
     ctx,
     { ...contextOf(), run },
   )

@@ -32,7 +32,7 @@ const listActions = ({ stages }: DcosPlan) =>
 test('a backup opens only with the identity', async () => {
   const { ctx, store } = setUp()
   const objects = [{ name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }] as const
-  const action = { type: 'take-backup', way: 'files', store: store.where, encryption, objects, absent: [] } as const
+  const action = { type: 'take-backup', method: 'files', store: store.where, encryption, objects, absent: [] } as const
 
   await takeBackupHandler.perform(action, ctx, { ...contextOf(), run })
 

@@ -53,7 +53,7 @@ async function taken(
   const objects: readonly PlannedBackupObject[] = [{ name: 'it.tar', what, from: 'm2' }]
   const action = {
     type: 'take-backup',
-    way: 'files',
+    method: 'files',
     store: store.where,
     encryption: 'none',
     objects,

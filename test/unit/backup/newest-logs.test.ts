@@ -49,7 +49,7 @@ async function taken() {
   await takeBackupHandler.perform(
     {
       type: 'take-backup',
-      way: 'files',
+      method: 'files',
       store: store.where,
       encryption: 'none',
       absent: [],

@@ -56,7 +56,7 @@ function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: 
   const said: string[] = []
   const action: Extract<Action, { type: 'take-backup' }> = {
     type: 'take-backup',
-    way: 'files',
+    method: 'files',
     store: root,
     encryption: 'none',
     objects,

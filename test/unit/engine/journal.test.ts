@@ -58,7 +58,7 @@ test('every event there is can be written and read', () => {
     { event: 'overridden', part: 'p', by: 'u', reason: 'x' },
     { event: 'resolved', part: 'p', as: 'not-done', by: 'u', reason: 'x' },
     { event: 'run-paused', stop: { part: 'p', why: 'budget', reason: 'x', suggestion: 'y' } },
-    { event: 'run-failed', stop: { part: 'p', why: 'claim-lost', reason: 'x' } },
+    { event: 'run-failed', stop: { part: 'p', why: 'lock-lost', reason: 'x' } },
     { event: 'run-finished' },
     { event: 'run-abandoned', by: 'u', reason: 'x' },
   ]

@@ -17,7 +17,7 @@ describe('the claim', () => {
 
       const outcome = await workstation.execute(oneUpgrade)
 
-      expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'm1/upgrade', why: 'claim-lost' } })
+      expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'm1/upgrade', why: 'lock-lost' } })
       expect(cluster.effects).toEqual([])
     },
   )
@@ -34,7 +34,7 @@ describe('the claim', () => {
 
     const outcome = await executePlan(oneUpgrade, 'run-1', { ...workstation.ports, lock })
 
-    expect(outcome).toMatchObject({ stop: { why: 'claim-lost' } })
+    expect(outcome).toMatchObject({ stop: { why: 'lock-lost' } })
     expect(cluster.effects).toEqual([])
   })
 
@@ -45,7 +45,7 @@ describe('the claim', () => {
 
     const outcome = await workstation.execute(plan(stage('only', whileStopped('m1'), note('done'))))
 
-    expect(outcome).toMatchObject({ run: 'paused', stop: { why: 'claim-lost' } })
+    expect(outcome).toMatchObject({ run: 'paused', stop: { why: 'lock-lost' } })
     expect(cluster.node('m1').running).toBe(true)
     expect(cluster.notes).toEqual([])
   })

@@ -119,7 +119,7 @@ test('what an action will do is said: the script and its digest; the store, its 
   expect(describeAction(action, true)).toEqual(['script http://bootstrap/x.sh', `sha256 ${'ab'.repeat(32)}`])
   const backup: Action = {
     type: 'take-backup',
-    way: 'files',
+    method: 'files',
     store: '/backups',
     encryption: ['age1x', 'age1y'],
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2' }],

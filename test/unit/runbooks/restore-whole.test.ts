@@ -46,7 +46,7 @@ const zookeeper = (count: number): DcosPlan =>
   buildRestoreZookeeperPlan({
     ...usual(count),
     action: {
-      type: 'lay-zookeeper-image',
+      type: 'stage-zookeeper-image',
       masters: masters(count),
       source: source('zookeeper/files.tar.zst'),
       at: '0x10000005d',
@@ -64,7 +64,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
   'restore replicated-log, 3 masters': buildRestoreReplicatedLogsPlan({
     ...usual(3),
     stageAction: {
-      type: 'lay-log-image',
+      type: 'stage-log-image',
       masters: masters(3),
       source: source('replicated-log/m2.tar.zst'),
       room: 70_000,
@@ -72,13 +72,18 @@ const plans: { readonly [name: string]: DcosPlan } = {
   }),
   'restore etcd, 3 masters': buildRestoreEtcdPlan({
     ...usual(3),
-    stageAction: { type: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
+    stageAction: {
+      type: 'stage-etcd-image',
+      masters: masters(3),
+      source: source('etcd/etcd.tar.gz.zst'),
+      room: 70_000,
+    },
   }),
   'restore replicated-log, one lost master': buildRebuildReplicatedLogsPlan({
     ...usual(3),
     masters: ['m2'],
     sourceNodes: ['m1', 'm3'],
-    stageAction: { type: 'lay-log-image', masters: ['m2'], source: null, room: 65_536 },
+    stageAction: { type: 'stage-log-image', masters: ['m2'], source: null, room: 65_536 },
   }),
 }
 
@@ -127,7 +132,7 @@ describe('nothing is stopped before it is known to start again', () => {
   })
 
   test('on an ensemble', () => {
-    const [action] = listActions(zookeeper(3)).filter(each => each.type === 'lay-zookeeper-image')
+    const [action] = listActions(zookeeper(3)).filter(each => each.type === 'stage-zookeeper-image')
     const restore = action && buildRestoreEnsemblePlan({ ...usual(3), action, sample: [], withoutUnit: [] })
 
     expect(restore && listChecksBeforeFirstStep(restore)).toContainEqual(trialOf('m1', 'm2', 'm3'))

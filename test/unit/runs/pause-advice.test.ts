@@ -74,7 +74,7 @@ test.each([
   ],
 ])('after a drain has failed, an agent that is %s is named as such', async (_, change, expected) => {
   const fake = fakeContext()
-  const stop: RunStopReason = { part: 'agents/a1/drain', why: 'claim-lost', reason: '' }
+  const stop: RunStopReason = { part: 'agents/a1/drain', why: 'lock-lost', reason: '' }
   const state = stateOf(await maintain(fake), { event: 'step-failed', part: stop.part, error: '400' })
   change(fake)
 
@@ -190,7 +190,7 @@ test.each([
   [[{ value: 'follower' }, { value: 'leader' }, down, { value: 'observer' }], undefined],
 ])('a pause begins with the outage, if there is one: %#', async (modes, outage) => {
   const diagnosis = { outage: describeLostQuorum('ZooKeeper', countZookeeperQuorum(modes)), lines: [], suggestions: [] }
-  const outcome = { run: 'paused', stop: { part: 'agents', why: 'claim-lost', reason: 'lost' } } as const
+  const outcome = { run: 'paused', stop: { part: 'agents', why: 'lock-lost', reason: 'lost' } } as const
   const error = getRunError({ run, state: stateOf(await maintain(fakeContext())), outcome, diagnosis })
   expect(error?.message.split(/ ?Run 2026/)[0]?.trim()).toBe(outage ?? '')
 })

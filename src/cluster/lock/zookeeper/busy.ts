@@ -11,11 +11,11 @@ import type { LockState } from './lock-state.ts'
 export async function assertNoActiveRun(fetchLockState: () => Promise<LockState>): Promise<void> {
   let tokenSeenWithNoHolder: number | undefined
   for (;;) {
-    const { claim, holder } = await fetchLockState()
-    if (claim?.node.state !== 'running') return
-    if (holder) throw new ClusterBusyError(claim.node)
-    if (claim.node.token === tokenSeenWithNoHolder) throw new ClusterLockedError(claim.node, undefined, deadProcessNote)
-    tokenSeenWithNoHolder = claim.node.token
+    const { lock, holder } = await fetchLockState()
+    if (lock?.node.state !== 'running') return
+    if (holder) throw new ClusterBusyError(lock.node)
+    if (lock.node.token === tokenSeenWithNoHolder) throw new ClusterLockedError(lock.node, undefined, deadProcessNote)
+    tokenSeenWithNoHolder = lock.node.token
   }
 }
 

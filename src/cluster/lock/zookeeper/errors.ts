@@ -13,7 +13,7 @@ export const describeRunState = (lockState: string, hasProcess: boolean): string
 
 /** Another run holds the lock. */
 export class ClusterLockedError extends DcosctlError {
-  readonly claim: LockRecord | undefined
+  readonly lock: LockRecord | undefined
   readonly holder: LockHolderRecord | undefined
 
   constructor(lockRecord: LockRecord | undefined, holderRecord: LockHolderRecord | undefined, extraNote?: string) {
@@ -24,7 +24,7 @@ export class ClusterLockedError extends DcosctlError {
       next: [suggest`see who holds the lock:  dcosctl status`],
     })
     this.name = 'ClusterLockedError'
-    this.claim = lockRecord
+    this.lock = lockRecord
     this.holder = holderRecord
   }
 }
@@ -67,7 +67,7 @@ export class LockUnconfirmedError extends DcosctlError {
 
 /** A read-only run can't start while another run is changing the cluster. */
 export class ClusterBusyError extends DcosctlError {
-  readonly claim: LockRecord
+  readonly lock: LockRecord
 
   constructor(activeLockRecord: LockRecord) {
     super('LOCKED', {
@@ -76,7 +76,7 @@ export class ClusterBusyError extends DcosctlError {
       next: ['try again when that run is paused or has ended'],
     })
     this.name = 'ClusterBusyError'
-    this.claim = activeLockRecord
+    this.lock = activeLockRecord
   }
 }
 

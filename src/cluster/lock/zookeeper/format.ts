@@ -14,7 +14,7 @@ export const lockZnodePaths = {
    */
   token: '/dcosctl/token',
   /** A persistent znode that names the run that holds the lock, from its start to its end. */
-  claim: '/dcosctl/claim',
+  lock: '/dcosctl/claim',
   /** An ephemeral znode that names the process that is executing the run now. */
   holder: '/dcosctl/holder',
   /** Contains an ephemeral znode for each read-only run. */
@@ -55,7 +55,7 @@ const restores = z
  * The content of /dcosctl/claim. `who` is the last process that executed the run, which can be resumed only on that
  * `host`.
  */
-const claim = z.object({ ...lockRecordFields, state: z.enum(['running', 'paused']), restores })
+const lockRecordSchema = z.object({ ...lockRecordFields, state: z.enum(['running', 'paused']), restores })
 
 const holder = z.object({ ...commonFields, token })
 
@@ -63,7 +63,7 @@ const reading = z.object({ ...commonFields, runbook: name })
 
 /** The user, workstation and process behind a lock. It may be a cron job. */
 export type LockOwner = Readonly<z.infer<typeof commonFields.who>>
-export type LockRecord = Readonly<z.infer<typeof claim>>
+export type LockRecord = Readonly<z.infer<typeof lockRecordSchema>>
 export type LockHolderRecord = Readonly<z.infer<typeof holder>>
 export type ReadLockRecord = Readonly<z.infer<typeof reading>>
 
@@ -74,7 +74,7 @@ export const encodeLockRecord = (lockZnodeRecord: LockRecord | LockHolderRecord 
  * Parses the content of /dcosctl/claim.
  * @throws DcosctlError REFUSED if this version of dcosctl can't read it
  */
-export const parseLockRecord = (znodeData: Buffer): LockRecord => read(lockZnodePaths.claim, claim, znodeData)
+export const parseLockRecord = (znodeData: Buffer): LockRecord => read(lockZnodePaths.lock, lockRecordSchema, znodeData)
 /**
  * Parses the content of /dcosctl/holder.
  * @throws DcosctlError REFUSED

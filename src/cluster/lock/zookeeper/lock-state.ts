@@ -14,7 +14,7 @@ import {
 } from './format.ts'
 
 export interface LockState {
-  readonly claim: { readonly node: LockRecord; readonly version: number } | undefined
+  readonly lock: { readonly node: LockRecord; readonly version: number } | undefined
   readonly holder: { readonly node: LockHolderRecord; readonly stat: ZnodeStat } | undefined
 }
 
@@ -30,10 +30,10 @@ export async function readLockState(session: ZookeeperSession): Promise<LockStat
 
 /** Reads the lock without waiting for a quorum, for `status`. The result may be slightly out of date. */
 export async function readLockStateWithoutSync(session: ZookeeperSession): Promise<LockState> {
-  const paths = [lockZnodePaths.claim, lockZnodePaths.holder]
-  const [claimZnode, holderZnode] = await Promise.all(paths.map(path => ignoreNoNode(session.get(path))))
+  const paths = [lockZnodePaths.lock, lockZnodePaths.holder]
+  const [lockZnode, holderZnode] = await Promise.all(paths.map(path => ignoreNoNode(session.get(path))))
   return {
-    claim: claimZnode && { node: parseLockRecord(claimZnode.data), version: claimZnode.stat.version },
+    lock: lockZnode && { node: parseLockRecord(lockZnode.data), version: lockZnode.stat.version },
     holder: holderZnode && { node: parseLockHolderRecord(holderZnode.data), stat: holderZnode.stat },
   }
 }

@@ -36,8 +36,8 @@ export async function acquireZookeeperLock(
   lockOptions: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
 ): Promise<HeldLock> {
   await createLockZnodes(lockOptions.session)
-  return becomeDriver(lockOptions, ({ claim, holder }) => {
-    if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
+  return becomeDriver(lockOptions, ({ lock, holder }) => {
+    if (lock || holder) throw new ClusterLockedError(lock?.node, holder?.node)
     const { run, runbook, cluster, restores, who, now } = lockOptions
     return { format: 1, cluster, run, runbook, restores, who, since: now().toISOString(), state: 'running', token: 0 }
   })
@@ -55,22 +55,22 @@ export async function resumeZookeeperLock(
   const { session, clock, run, who, oldSessionTimeoutMs } = lockOptions
   const oldSessionDeadlineMs = clock.monotonic() + oldSessionTimeoutMs
   await createLockZnodes(session)
-  return becomeDriver(lockOptions, ({ claim, holder }) => {
-    if (!claim) throw new LockNotHeldError(run)
-    if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
-    if (claim.node.who.host !== who.host) {
-      throw new ClusterLockedError(claim.node, holder?.node, 'It was started on another host.')
+  return becomeDriver(lockOptions, ({ lock, holder }) => {
+    if (!lock) throw new LockNotHeldError(run)
+    if (lock.node.run !== run) throw new ClusterLockedError(lock.node, holder?.node)
+    if (lock.node.who.host !== who.host) {
+      throw new ClusterLockedError(lock.node, holder?.node, 'It was started on another host.')
     }
-    if (!holder) return claim.node
+    if (!holder) return lock.node
     const { pid } = holder.node.who
     const isSameSession = holder.stat.ephemeralOwner === session.id
     if (pid !== who.pid && isProcessAlive(pid)) {
       // To close that process's session would end its lock.
       if (isSameSession) session.detach()
-      throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
+      throw new ClusterLockedError(lock.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
-    if (isSameSession) return claim.node
-    if (clock.monotonic() >= oldSessionDeadlineMs) throw new ClusterLockedError(claim.node, holder.node)
+    if (isSameSession) return lock.node
+    if (clock.monotonic() >= oldSessionDeadlineMs) throw new ClusterLockedError(lock.node, holder.node)
     return 'wait'
   })
 }
@@ -79,17 +79,17 @@ export async function resumeZookeeperLock(
 export async function adoptZookeeperLock(lockOptions: ZookeeperLockOptions): Promise<HeldLock> {
   const { session, run: runName } = lockOptions
   await createLockZnodes(session)
-  return becomeDriver(lockOptions, ({ claim, holder }) => {
-    if (!claim) throw new LockNotHeldError(runName)
-    if (claim.node.run !== runName) throw new ClusterLockedError(claim.node, holder?.node)
+  return becomeDriver(lockOptions, ({ lock, holder }) => {
+    if (!lock) throw new LockNotHeldError(runName)
+    if (lock.node.run !== runName) throw new ClusterLockedError(lock.node, holder?.node)
     if (holder && holder.stat.ephemeralOwner !== session.id) {
       throw new ClusterLockedError(
-        claim.node,
+        lock.node,
         holder.node,
         'Its process was active a moment ago; if it has died since, repeat this command in a minute.',
       )
     }
-    return claim.node
+    return lock.node
   })
 }
 
@@ -132,13 +132,13 @@ function ignoreConnectionLost(error: unknown): undefined {
 function buildDriverChanges(
   { run, who, now: getNow }: ZookeeperLockOptions,
   lockRecord: LockRecord,
-  { claim: storedClaim, holder }: LockState,
+  { lock: storedLock, holder }: LockState,
 ): readonly MultiOp[] {
   const holderRecord: LockHolderRecord = { format: 1, run, who, since: getNow().toISOString(), token: lockRecord.token }
   return [
-    storedClaim
-      ? { set: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), version: storedClaim.version }
-      : { create: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), mode: 'persistent' },
+    storedLock
+      ? { set: lockZnodePaths.lock, data: encodeLockRecord(lockRecord), version: storedLock.version }
+      : { create: lockZnodePaths.lock, data: encodeLockRecord(lockRecord), mode: 'persistent' },
     ...(holder ? [{ remove: lockZnodePaths.holder, version: holder.stat.version }] : []),
     { create: lockZnodePaths.holder, data: encodeLockRecord(holderRecord), mode: 'ephemeral' },
   ]
@@ -148,10 +148,10 @@ function buildDriverChanges(
 async function isOurs({ session, run }: ZookeeperLockOptions, ourLock: LockRecord, error: unknown): Promise<boolean> {
   if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
   if (!(error instanceof ZookeeperConnectionLostError && error.wasRequestSent)) throw error
-  const { claim: storedClaim, holder } = await readLockState(session).catch((lockReadError: unknown) => {
+  const { lock: storedLock, holder } = await readLockState(session).catch((lockReadError: unknown) => {
     throw new LockUnconfirmedError(run, lockReadError)
   })
-  return storedClaim?.node.token === ourLock.token && holder?.stat.ephemeralOwner === session.id
+  return storedLock?.node.token === ourLock.token && holder?.stat.ephemeralOwner === session.id
 }
 
 function createHeldLock(
@@ -162,7 +162,7 @@ function createHeldLock(
   const tokenVersionCheck: MultiOp = { check: lockZnodePaths.token, version: counterVersion }
   const ownershipChecks: readonly MultiOp[] = [
     tokenVersionCheck,
-    { check: lockZnodePaths.claim, version: anyVersion },
+    { check: lockZnodePaths.lock, version: anyVersion },
     { check: lockZnodePaths.holder, version: anyVersion },
   ]
   const { lockHandle, stopKeepAlive } = keepZookeeperLockAlive({ session, clock, runId: run, token, ownershipChecks })
@@ -186,7 +186,7 @@ function createHeldLock(
     }
   }
   const toSetOp = (newLockRecord: LockRecord): MultiOp => ({
-    set: lockZnodePaths.claim,
+    set: lockZnodePaths.lock,
     data: encodeLockRecord(newLockRecord),
     version: anyVersion,
   })
@@ -196,13 +196,13 @@ function createHeldLock(
     hold: lockHandle,
     async leave() {
       const paused: LockRecord = { ...lockRecord, state: 'paused' }
-      await applyOps([toSetOp(paused), holderRemoval], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
+      await applyOps([toSetOp(paused), holderRemoval], ({ lock, holder }) => lock?.node.state === 'paused' && !holder)
       stopKeepAlive()
     },
     async release() {
       await applyOps(
-        [{ remove: lockZnodePaths.claim, version: anyVersion }, holderRemoval],
-        ({ claim }) => claim === undefined || claim.node.token !== token,
+        [{ remove: lockZnodePaths.lock, version: anyVersion }, holderRemoval],
+        ({ lock }) => lock === undefined || lock.node.token !== token,
       )
       stopKeepAlive()
     },

@@ -33,7 +33,7 @@ export const planEtcdRestore: RestorePlanner = async (ctx, manifest, restoreOpti
     minKib: requiredKib,
     accepted: restoreOptions.accepted,
     timeouts: gateTimeouts,
-    stageAction: { type: 'lay-etcd-image', masters: masterNames, source, room: requiredKib },
+    stageAction: { type: 'stage-etcd-image', masters: masterNames, source, room: requiredKib },
     notes: [
       ...previewEtcdRestore(manifest.started, summarizeEtcdSnapshot(snapshot), liveEtcd),
       formatRestoreVersionNote(dcosVersions),

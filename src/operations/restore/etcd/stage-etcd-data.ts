@@ -34,7 +34,7 @@ function describeMember({ file }: ClusterContext, node: NodeName): { readonly na
   return { name: `etcd-${masterAddress}`, peerUrl: `https://${masterAddress}:2380` }
 }
 
-export const layEtcdImageHandler: ActionHandler<'lay-etcd-image'> = {
+export const stageEtcdImageHandler: ActionHandler<'stage-etcd-image'> = {
   probe: ({ masters, source }, ctx, stepContext) =>
     probeStagedDataOnMasters(ctx, { what: 'etcd', masters, image: source.sha256 }, stepContext),
 

@@ -60,7 +60,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, re
     minKib: requiredFreeKib,
     accepted: restoreOptions.accepted,
     timeouts: gateTimeouts,
-    stageAction: { type: 'lay-log-image', masters: masterNames, source: pinnedCopy, room: requiredFreeKib },
+    stageAction: { type: 'stage-log-image', masters: masterNames, source: pinnedCopy, room: requiredFreeKib },
     notes: [
       ...taskLossRisks.map(riskNote),
       ...previewLogRestore({ takenAt: manifest.started, preparedLogs, liveRegistry }, nameHost),
@@ -111,7 +111,7 @@ export async function planReplicatedLogRebuild(
     minKib: spareSpaceKib,
     accepted: acceptances,
     timeouts: gateTimeouts,
-    stageAction: { type: 'lay-log-image', masters: [node], source: null, room: spareSpaceKib },
+    stageAction: { type: 'stage-log-image', masters: [node], source: null, room: spareSpaceKib },
     notes: previewLogRebuild(node, sourceMasterNames),
   })
 }

@@ -14,10 +14,10 @@ import {
   stageDataOnMasters,
 } from '../swap/stage-data.ts'
 
-const toStagingRequest = ({ masters, source, room }: ActionOf<'lay-log-image'>) =>
+const toStagingRequest = ({ masters, source, room }: ActionOf<'stage-log-image'>) =>
   ({ what: 'replicated-log', masters, room, image: source?.sha256 ?? 'empty', epoch: undefined }) as const
 
-export const layLogImageHandler: ActionHandler<'lay-log-image'> = {
+export const stageLogImageHandler: ActionHandler<'stage-log-image'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, toStagingRequest(action), stepContext),
 
   async perform(action, ctx, stepContext) {

@@ -4,10 +4,10 @@ import type { ActionHandler, ClusterContext } from '../../../cluster/context/clu
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { ActionData } from '../../../plan/types.ts'
-import { layEtcdImageHandler } from '../etcd/stage-etcd-data.ts'
-import { layLogImageHandler } from '../replicated-log/stage-replicated-logs.ts'
-import { layEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
-import { isZookeeperImageAction, layZookeeperImageHandler } from '../zookeeper/stage-zookeeper-data.ts'
+import { stageEtcdImageHandler } from '../etcd/stage-etcd-data.ts'
+import { stageLogImageHandler } from '../replicated-log/stage-replicated-logs.ts'
+import { stageEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
+import { isZookeeperImageAction, stageZookeeperImageHandler } from '../zookeeper/stage-zookeeper-data.ts'
 
 type StageAction = ActionOf<(typeof stageActionKinds)[number]>
 
@@ -22,18 +22,18 @@ export async function restageIncompleteData(ctx: ClusterContext, stepContext: St
     await handler.perform(action, ctx, stepContext)
   }
   for (const stageAction of (stepContext.finished?.() ?? []).filter(isStageAction)) {
-    if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, layZookeeperImageHandler)
-    else if (stageAction.type === 'lay-log-image') await ensureStaged(stageAction, layLogImageHandler)
-    else if (stageAction.type === 'lay-etcd-image') await ensureStaged(stageAction, layEtcdImageHandler)
-    else await ensureStaged(stageAction, layEmptyZookeeperHandler)
+    if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, stageZookeeperImageHandler)
+    else if (stageAction.type === 'stage-log-image') await ensureStaged(stageAction, stageLogImageHandler)
+    else if (stageAction.type === 'stage-etcd-image') await ensureStaged(stageAction, stageEtcdImageHandler)
+    else await ensureStaged(stageAction, stageEmptyZookeeperHandler)
   }
 }
 
 const stageActionKinds = [
-  'lay-zookeeper-image',
-  'lay-kept-zookeeper',
-  'lay-empty-zookeeper',
-  'lay-log-image',
-  'lay-etcd-image',
+  'stage-zookeeper-image',
+  'stage-kept-zookeeper',
+  'stage-empty-zookeeper',
+  'stage-log-image',
+  'stage-etcd-image',
 ] as const
 const isStageAction = (action: ActionData): action is StageAction => stageActionKinds.some(kind => kind === action.type)

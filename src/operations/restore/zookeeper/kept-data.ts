@@ -47,7 +47,7 @@ export interface KeptCopy {
 export async function readKeptCopy(
   ctx: ClusterContext,
   { run, node }: { readonly run: string; readonly node: NodeName },
-  marks: ActionOf<'lay-zookeeper-image'>['marks'],
+  marks: ActionOf<'stage-zookeeper-image'>['marks'],
   signal?: AbortSignal,
 ): Promise<KeptCopy> {
   const target = await resolveSwappedServiceAndFolders(ctx, node, 'zookeeper')

@@ -28,7 +28,7 @@ export async function buildLockZnodesForRestoredData(
   return [
     { path: lockZnodePaths.rootPath, data: Buffer.alloc(0), children: 3 },
     { path: lockZnodePaths.token, data: encodeFencingTokenCounter(token), children: 0 },
-    { path: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), children: 0 },
+    { path: lockZnodePaths.lock, data: encodeLockRecord(lockRecord), children: 0 },
     { path: lockZnodePaths.reading, data: Buffer.alloc(0), children: 0 },
   ]
 }

@@ -51,7 +51,7 @@ export async function planUndoOfRestore(
       hadContainers: image.marks !== 'none',
     })
     const source = {
-      action: { type: 'lay-kept-zookeeper', source: { run, node, sha256 } } as const,
+      action: { type: 'stage-kept-zookeeper', source: { run, node, sha256 } } as const,
       point: { zxid, time: undefined },
       takenAt: startedAt,
       deactivated: await findStillDeactivated(ctx, runState),

@@ -64,7 +64,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   try {
     const point = await readRestorePointFromLogs(backupFiles, options.at, object.content)
     const fuzzEnd = point.fuzzEnd === undefined ? null : formatHex(point.fuzzEnd)
-    const action = { type: 'lay-zookeeper-image', source, fuzzEnd } as const
+    const action = { type: 'stage-zookeeper-image', source, fuzzEnd } as const
     const readState = () => readExactBackupState(backupFiles, point, source)
     return await planRestoreOfTree(
       ctx,
@@ -81,8 +81,8 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
 /** Where the tree comes from: a backup, or what an earlier restore has kept. */
 interface TreeSource {
   readonly action:
-    | Pick<ActionOf<'lay-zookeeper-image'>, 'type' | 'source' | 'fuzzEnd'>
-    | Pick<ActionOf<'lay-kept-zookeeper'>, 'type' | 'source'>
+    | Pick<ActionOf<'stage-zookeeper-image'>, 'type' | 'source' | 'fuzzEnd'>
+    | Pick<ActionOf<'stage-kept-zookeeper'>, 'type' | 'source'>
   readonly point: Pick<RestorePoint, 'zxid' | 'time'>
   readonly takenAt: string
   readState(): Promise<InspectedZookeeperState>

@@ -55,16 +55,16 @@ export function keepTreeForStaging(
 }
 
 export const isZookeeperImageAction = (action: Action): action is ZookeeperImageAction =>
-  action.type === 'lay-zookeeper-image' || action.type === 'lay-kept-zookeeper'
+  action.type === 'stage-zookeeper-image' || action.type === 'stage-kept-zookeeper'
 
-export const layZookeeperImageHandler: ActionHandler<ZookeeperImageAction['type']> = {
+export const stageZookeeperImageHandler: ActionHandler<ZookeeperImageAction['type']> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, identifyImage(action), stepContext),
 
   async perform(action, ctx, stepContext) {
     const target = identifyImage(action)
     const plannedTree = getPlannedTrees(ctx).get(target.image)
     getPlannedTrees(ctx).clear()
-    const tree = await (action.type === 'lay-zookeeper-image'
+    const tree = await (action.type === 'stage-zookeeper-image'
       ? readTreeOfBackup(ctx, action, plannedTree)
       : (plannedTree ?? readKeptTree(ctx, action, stepContext.signal)))
     return stageZookeeperTree(ctx, { ...action, ...target }, tree, stepContext).finally(() => tree.state.close())
@@ -73,7 +73,7 @@ export const layZookeeperImageHandler: ActionHandler<ZookeeperImageAction['type'
 
 async function readTreeOfBackup(
   ctx: ClusterContext,
-  { source, at, fuzzEnd }: ActionOf<'lay-zookeeper-image'>,
+  { source, at, fuzzEnd }: ActionOf<'stage-zookeeper-image'>,
   plannedTree: InspectedZookeeperState | undefined,
 ): Promise<InspectedZookeeperState> {
   const { plain: openPlain } = await openBackupObjectPinnedByDigest(ctx, source)
@@ -90,7 +90,7 @@ async function readTreeOfBackup(
 
 async function readKeptTree(
   ctx: ClusterContext,
-  { source, marks }: ActionOf<'lay-kept-zookeeper'>,
+  { source, marks }: ActionOf<'stage-kept-zookeeper'>,
   signal: AbortSignal,
 ): Promise<InspectedZookeeperState> {
   const copy = await readKeptCopy(ctx, source, marks, signal)
@@ -100,7 +100,7 @@ async function readKeptTree(
 }
 
 type StagingOptions = Pick<DataStagingRequest, 'masters' | 'room' | 'image'> &
-  Partial<Pick<ActionOf<'lay-zookeeper-image'>, 'marks' | 'config' | 'leaveOut' | 'edits'>>
+  Partial<Pick<ActionOf<'stage-zookeeper-image'>, 'marks' | 'config' | 'leaveOut' | 'edits'>>
 
 /** Stages one snapshot of the tree on every master, and returns the step's evidence. */
 export async function stageZookeeperTree(

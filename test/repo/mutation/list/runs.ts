@@ -220,7 +220,7 @@ export const runMutations: readonly Mutation[] = [
     name: 'lock/one-run',
     rule: 'A second run is refused while one has the lock, paused or not.',
     file: 'src/cluster/lock/zookeeper/write-lock.ts',
-    find: 'if (claim || holder) throw',
+    find: 'if (lock || holder) throw',
     replace: 'if (holder) throw',
     tests: ['test/unit/cluster/lock/zookeeper/write-lock.test.ts'],
     testTitle: 'a second operator is refused',

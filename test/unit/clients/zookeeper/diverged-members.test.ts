@@ -217,7 +217,7 @@ describe('a backup', () => {
     const orElse = masters.filter(name => name !== 'm2').toReversed()
     const objects = [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2', orElse }] as const
     await takeBackupHandler.perform(
-      { type: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
+      { type: 'take-backup', method: 'files', store: store.where, encryption: 'none', objects, absent: [] },
       ctx,
       {
         ...contextOf(),

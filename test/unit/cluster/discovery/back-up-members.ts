@@ -32,7 +32,7 @@ export async function backUp(
   const objects = [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from, orElse }] as const
   const action = {
     type: 'take-backup',
-    way: 'files',
+    method: 'files',
     store: store.where,
     encryption: 'none',
     objects,

@@ -63,7 +63,7 @@ const every: typeof sampleChecks = {
     agents: [{ node: 'a1', id: '68f22737-S0', running: [], accepted: [] }],
     acceptedFrameworks: [],
   },
-  'agent-standing': { type: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'active' },
+  'agent-state': { type: 'agent-state', node: 'a1', id: '68f22737-S0', is: 'active' },
   'hosts-ready': { type: 'hosts-ready', masters },
   'script-reachable': { type: 'script-reachable', nodes: masters, script },
   'store-writable': { type: 'store-writable', store: '/nowhere' },

@@ -45,7 +45,7 @@ test('a run that paused while ZooKeeper was stopped is paused, whatever ZooKeepe
   const { lock, claim, holder, status } = await restoreBy()
   await lock.leave()
 
-  expect(await status({ claim, holder })).toContain('r1 is paused, no process is working on it')
+  expect(await status({ lock: claim, holder })).toContain('r1 is paused, no process is working on it')
 })
 
 test('a run that paused while a master was down is paused, whatever that master says once it is back', async () => {
@@ -61,5 +61,5 @@ test('a run that paused while a master was down is paused, whatever that master 
 test('a run that has lost its session by restarting ZooKeeper is still at work', async () => {
   const { claim, status } = await restoreBy()
 
-  expect(await status({ claim, holder: undefined })).toContain('r1 is running, active on')
+  expect(await status({ lock: claim, holder: undefined })).toContain('r1 is running, active on')
 })

@@ -43,7 +43,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
   })
   beforeEach(async () => {
     vi.stubEnv('XDG_STATE_HOME', scratch())
-    for (const path of [lockZnodePaths.claim, lockZnodePaths.holder])
+    for (const path of [lockZnodePaths.lock, lockZnodePaths.holder])
       if (await session.exists(path)) await session.delete(path, -1)
   })
   afterEach(() => {
@@ -61,7 +61,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
 
   const start = (ctx: ClusterContext, lock: RequiredLockKind) =>
     startRun(ctx, planFor(ctx, { lock, onFailure: 'pause' }), { quiet: true })
-  const lockedBy = async () => (await readLockState(session)).claim?.node.run
+  const lockedBy = async () => (await readLockState(session)).lock?.node.run
 
   test("never begins in another cluster's ZooKeeper", async () => {
     const ctx = await openContext()
@@ -116,7 +116,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
     const claim = { format: 1, cluster: ctx.file.cluster.id, run, runbook: 'restore-zookeeper', who } as const
     const since = '2026-11-20T02:00:00.000Z'
     await session.create(
-      lockZnodePaths.claim,
+      lockZnodePaths.lock,
       encodeLockRecord({ ...claim, since, state: 'running', token: 1 }),
       'persistent',
     )
@@ -150,7 +150,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
       now: () => new Date(),
     }
     atItsEnd(async () => {
-      for (const path of [lockZnodePaths.claim, lockZnodePaths.holder]) await session.delete(path, -1)
+      for (const path of [lockZnodePaths.lock, lockZnodePaths.holder]) await session.delete(path, -1)
       await (await acquireZookeeperLock(other)).leave()
     })
 
@@ -172,10 +172,10 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
   test('does not make that host release the lock of a run that has not ended', async () => {
     const ctx = await openContext()
     await leaveLockOf(ctx, () => 'laptop-b')
-    const { claim } = await readLockState(session)
+    const { lock: claim } = await readLockState(session)
     if (claim)
       await session.multi([
-        { set: lockZnodePaths.claim, data: encodeLockRecord({ ...claim.node, run: 'r2' }), version: -1 },
+        { set: lockZnodePaths.lock, data: encodeLockRecord({ ...claim.node, run: 'r2' }), version: -1 },
       ])
 
     await expect(createNoActiveRunAssertion(ctx)()).rejects.toMatchObject({ code: 'LOCKED' })

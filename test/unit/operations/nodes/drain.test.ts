@@ -173,7 +173,7 @@ describe('the steps', () => {
 
 describe('a drain that does not end', () => {
   const ask = (fake: FakeContext) =>
-    verdictOf(fake, { type: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'drained' })
+    verdictOf(fake, { type: 'agent-state', node: 'a1', id: '68f22737-S0', is: 'drained' })
 
   test('waits for tasks, and names them', async () => {
     const fake = withTasks()
@@ -197,7 +197,7 @@ describe('a drain that does not end', () => {
     fake.agent('a1').id = gone.tasks[0].slave_id
     fake.frameworks.push({ ...gone, roles: ['lab'] })
 
-    const check = { type: 'agent-standing', node: 'a1', id: fake.agent('a1').id, is: 'drained' } as const
+    const check = { type: 'agent-state', node: 'a1', id: fake.agent('a1').id, is: 'drained' } as const
     expect(await verdictOf(fake, check)).toMatchObject({
       suggestion: expect.stringMatching(/^start the scheduler of slowstop again; .*\/teardown/),
     })

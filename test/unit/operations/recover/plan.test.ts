@@ -202,7 +202,7 @@ test('nothing starts before every master is stopped, the survivor is saved and a
     'restore-master-files',
     'install-node',
     'prepare-data-folders',
-    'lay-survivor-data',
+    'stage-survivor-data',
     'put-data-in-place',
     'release-services',
   ])
@@ -247,7 +247,7 @@ test('tasks that would end are named by their apps', async () => {
 test("a survivor's newer data is used, and it keeps its programs and files", async () => {
   const { of } = await plan([empty('m1'), survivor('m2', 1n), survivor('m3', 9n)], ['empty-machine'])
 
-  expect(of('lay-survivor-data')).toMatchObject(
+  expect(of('stage-survivor-data')).toMatchObject(
     ['replicated-log', 'etcd', 'zookeeper'].map(what => ({ what, survivors: ['m3', 'm2'] })),
   )
   expect(of('install-node')).toMatchObject([{ node: 'm1' }])
@@ -257,7 +257,7 @@ test("a survivor's newer data is used, and it keeps its programs and files", asy
 test('a master that stopped before the backup is no source', async () => {
   const { of } = await plan([empty('m1'), empty('m2'), survivor('m3', -1n)], ['empty-machine'])
 
-  expect([of('lay-survivor-data').length, of('lay-zookeeper-image').length]).toEqual([0, 1])
+  expect([of('stage-survivor-data').length, of('stage-zookeeper-image').length]).toEqual([0, 1])
 })
 
 test("a survivor's damaged log needs an acceptance, which leaves its other data in use", async () => {
@@ -265,7 +265,7 @@ test("a survivor's damaged log needs an acceptance, which leaves its other data 
 
   expect(await refusal(plan(masters, ['empty-machine']))).toMatch(/m3 \(it has holes\).*--accept lose-damaged-data/s)
   const { of } = await plan(masters, ['empty-machine', 'lose-damaged-data'])
-  expect([of('lay-log-image'), of('lay-survivor-data')]).toMatchObject([
+  expect([of('stage-log-image'), of('stage-survivor-data')]).toMatchObject([
     [{}],
     [{ what: 'etcd' }, { what: 'zookeeper' }],
   ])
@@ -299,7 +299,7 @@ test('beside a survivor of another version, the backup needs an acceptance', asy
 
   expect(await refusal(plan(masters, ['empty-machine']))).toMatch(/unlike m3 \(2.2.1\).*--accept lose-newer-data/s)
   const { of, accepted } = await plan(masters, ['empty-machine', 'lose-newer-data'])
-  expect([of('lay-survivor-data'), accepted.map(({ what }) => what)]).toEqual([
+  expect([of('stage-survivor-data'), accepted.map(({ what }) => what)]).toEqual([
     [],
     ['empty-machine', 'lose-newer-data'],
   ])
@@ -340,12 +340,10 @@ test('an IAM database that answers is kept; any other starts empty', async () =>
   const kept = await plan(masters, [], { iamAnswers: true })
   const emptied = await plan(masters, [])
 
-  expect([kept.of('restore-iam'), kept.of('prepare-data-folders')[0], kept.of('lay-survivor-data')[2]]).toMatchObject([
-    [],
-    { startsEmpty: [] },
-    { leaveOut: [] },
-  ])
-  expect([emptied.of('prepare-data-folders')[0], emptied.of('lay-survivor-data')[2]]).toMatchObject([
+  expect([kept.of('restore-iam'), kept.of('prepare-data-folders')[0], kept.of('stage-survivor-data')[2]]).toMatchObject(
+    [[], { startsEmpty: [] }, { leaveOut: [] }],
+  )
+  expect([emptied.of('prepare-data-folders')[0], emptied.of('stage-survivor-data')[2]]).toMatchObject([
     { startsEmpty: ['iam'] },
     { leaveOut: ['/cockroach'] },
   ])
@@ -354,7 +352,7 @@ test('an IAM database that answers is kept; any other starts empty', async () =>
 test('without etcd in the backup, ZooKeeper forgets its members, so that it can form again', async () => {
   const { of, text } = await plan(allEmpty, ['empty-machine'], { backup: { etcd: undefined } })
 
-  expect(of('lay-zookeeper-image')).toMatchObject([{ leaveOut: ['/cockroach', '/etcd'] }])
+  expect(of('stage-zookeeper-image')).toMatchObject([{ leaveOut: ['/cockroach', '/etcd'] }])
   expect(text).toContain('etcd: not in the backup')
 })
 
@@ -364,7 +362,7 @@ test("newly installed masters are taken over by their id, and their data is not 
 
   const { of, notes } = await plan(masters, [`cluster-id:${other}`], { agents: [agent({ clusterId: other })] })
 
-  expect([of('install-node'), of('lay-survivor-data'), of('reset-cluster-id')]).toMatchObject([
+  expect([of('install-node'), of('stage-survivor-data'), of('reset-cluster-id')]).toMatchObject([
     [],
     [],
     [{ node: 'a1' }],
@@ -480,7 +478,7 @@ test("Kafka's rules hold if ZooKeeper comes from the backup, and not if it comes
   const all = ['empty-machine', ...ofKafka, 'clickhouse-is-stopped', 'lose-clickhouse-parts']
 
   expect(await refusal(plan(allEmpty, ['empty-machine'], { backup }))).toMatch(/REFUSED Is Kafka stopped/)
-  expect((await plan(allEmpty, all, { backup })).of('lay-zookeeper-image')).toMatchObject([
+  expect((await plan(allEmpty, all, { backup })).of('stage-zookeeper-image')).toMatchObject([
     { edits: { set: [{ path: '/kafka/controller_epoch', data: '1001' }, {}] } },
   ])
   expect((await plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'], { backup })).text).not.toContain(
@@ -607,7 +605,7 @@ test("etcd's members are rewritten in the backup's ZooKeeper and in a survivor's
   const fromBackup = await plan(allEmpty, ofNewList, { former, backup: { zookeeper } })
   const fromSurvivor = await plan([empty('m1'), empty('m2'), kept], ofNewList, { former })
 
-  expect([fromBackup.of('lay-zookeeper-image')[0], fromSurvivor.of('lay-survivor-data')[2]]).toMatchObject([
+  expect([fromBackup.of('stage-zookeeper-image')[0], fromSurvivor.of('stage-survivor-data')[2]]).toMatchObject([
     { edits },
     { edits },
   ])

@@ -187,7 +187,7 @@ describe('a restore by path', { ...unless(ensembleUnavailable), timeout: 120_000
     /** Returns only the backup of such a plan. */
     async function planRescue(ctx: ClusterContext, base: DcosPlan): Promise<DcosPlan> {
       const action = {
-        ...({ type: 'lay-kept-zookeeper', source: { run, node: 'm1', sha256: '0'.repeat(64) } } as const),
+        ...({ type: 'stage-kept-zookeeper', source: { run, node: 'm1', sha256: '0'.repeat(64) } } as const),
         ...({
           masters: ['m1'],
           at: '0x1',

@@ -116,13 +116,13 @@ function left(plan: DcosPlan, why?: RunStopReason['why']): BackupRunResult {
 }
 
 test.each<[string, readonly [BackupRunResult, ...BackupRunResult[]], number, BackupRunResult['outcome']['run']]>([
-  ['that lost its lock is taken again', [left(ofBackup, 'claim-lost'), left(ofBackup)], 2, 'finished'],
-  ['that loses its lock again has failed', [left(ofBackup, 'claim-lost')], 2, 'failed'],
+  ['that lost its lock is taken again', [left(ofBackup, 'lock-lost'), left(ofBackup)], 2, 'finished'],
+  ['that loses its lock again has failed', [left(ofBackup, 'lock-lost')], 2, 'failed'],
   ['that failed for another reason is not taken again', [left(ofBackup, 'step')], 1, 'failed'],
   ['that finished is enough', [left(ofBackup)], 1, 'finished'],
   [
     'for which something was stopped waits for a look',
-    [left(buildUpgradePlan(facts, optionsFor(facts)), 'claim-lost')],
+    [left(buildUpgradePlan(facts, optionsFor(facts)), 'lock-lost')],
     1,
     'failed',
   ],
@@ -138,7 +138,7 @@ test.each<[string, readonly [BackupRunResult, ...BackupRunResult[]], number, Bac
 
 test("a backup that lost its lock, and can't begin again, names the copy that was lost", async () => {
   vi.mocked(runWhenNotBusy)
-    .mockResolvedValueOnce(left(ofBackup, 'claim-lost'))
+    .mockResolvedValueOnce(left(ofBackup, 'lock-lost'))
     .mockRejectedValue(refusedError('m1 is down.'))
 
   await expect(runBackup(output, setUp().flags)).rejects.toMatchObject({

@@ -52,7 +52,7 @@ beforeEach(async () => {
 
 /** As if nobody had ever held it. */
 async function unlock(): Promise<void> {
-  for (const path of [lockZnodePaths.claim, lockZnodePaths.holder])
+  for (const path of [lockZnodePaths.lock, lockZnodePaths.holder])
     if (await session.exists(path)) await session.delete(path, -1)
 }
 
@@ -67,7 +67,7 @@ async function killed(at: string, { lock, onFailure }: How = backup): Promise<vo
   expect(await once(child, 'exit')).toEqual([null, 'SIGKILL'])
 }
 
-const isLocked = async () => (await readLockState(session)).claim !== undefined
+const isLocked = async () => (await readLockState(session)).lock !== undefined
 
 async function nextRun(): Promise<string> {
   const ctx = worldAt(port)

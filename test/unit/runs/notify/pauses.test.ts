@@ -67,7 +67,7 @@ test.each([
   ['step', 21],
   ['in-doubt', 22],
   ['budget', 23],
-  ['claim-lost', 24],
+  ['lock-lost', 24],
 ] as const)('a pause for %s goes to the webhook alone', async (why, exit) => {
   const { ctx, heard, textfile, drive } = await openSite()
 

@@ -68,7 +68,7 @@ describe('a run that is paused', () => {
       ],
     ],
     ['budget', 23, ['see which nodes failed:  dcosctl run show', 'then continue:  dcosctl run resume']],
-    ['claim-lost', 24, ['see who holds the lock:  dcosctl status', 'then continue:  dcosctl run resume']],
+    ['lock-lost', 24, ['see who holds the lock:  dcosctl status', 'then continue:  dcosctl run resume']],
     ['interrupted', 130, ['continue:  dcosctl run resume']],
   ])('for %s ends with exit %d and says what to type', (why, exit, next) => {
     const { exitCode, message, next: said } = pausedFor(why)
@@ -127,7 +127,7 @@ describe('a run that has nobody to wait for', () => {
     ['gate', 4],
     ['step', 4],
     ['in-doubt', 4],
-    ['claim-lost', 4],
+    ['lock-lost', 4],
     ['interrupted', 130],
   ])('ends without its result for %s with exit %d', (why, exit) => {
     const error = endingWith({ run: 'failed', stop: { part: 'backup/take', why, reason: 'the store is full' } })

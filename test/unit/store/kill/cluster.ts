@@ -37,7 +37,7 @@ export async function work(what: Work, store: Store, run: string, { large = fals
     fake.node('m2').streams.push({ word: 'etc/mesosphere', next: () => Readable.from([files]) })
     const action: Parameters<typeof takeBackupHandler.probe>[0] = {
       type: 'take-backup',
-      way: 'files',
+      method: 'files',
       store: store.where,
       encryption: 'none',
       absent: [],

@@ -9,7 +9,7 @@ import { thrownBy } from '../../../clients/zookeeper/until.ts'
 const who = { user: 'ana', host: 'laptop-a', pid: 11 }
 const since = '2026-11-20T03:00:00.000Z'
 
-function claim(state: LockRecord['state'], token = 1): LockState['claim'] {
+function claim(state: LockRecord['state'], token = 1): LockState['lock'] {
   return { node: { format: 1, cluster: 'c-1', run: 'r1', runbook: 'upgrade', who, since, state, token }, version: 1 }
 }
 
@@ -21,10 +21,10 @@ const holder = (token: number): LockState['holder'] => ({
 /** What a look sees, one after the other; the last one again and again. */
 function looks(...seen: readonly LockState[]): () => Promise<LockState> {
   let looked = 0
-  return async () => seen[Math.min(looked++, seen.length - 1)] ?? { claim: undefined, holder: undefined }
+  return async () => seen[Math.min(looked++, seen.length - 1)] ?? { lock: undefined, holder: undefined }
 }
 
-const undriven = (token = 1): LockState => ({ claim: claim('running', token), holder: undefined })
+const undriven = (token = 1): LockState => ({ lock: claim('running', token), holder: undefined })
 
 test('a claim that says running without a holder is a run that nobody drives', async () => {
   const refused = await thrownBy(ClusterLockedError, assertNoActiveRun(looks(undriven())))
@@ -35,15 +35,15 @@ test('a claim that says running without a holder is a run that nobody drives', a
 })
 
 test('a driver that pauses between the two looks is none that died', async () => {
-  await assertNoActiveRun(looks(undriven(), { claim: claim('paused'), holder: undefined }))
+  await assertNoActiveRun(looks(undriven(), { lock: claim('paused'), holder: undefined }))
 })
 
 test('a run that ends between the two looks is none that died', async () => {
-  await assertNoActiveRun(looks(undriven(), { claim: undefined, holder: undefined }))
+  await assertNoActiveRun(looks(undriven(), { lock: undefined, holder: undefined }))
 })
 
 test('a run that another driver takes up between the two looks is at work', async () => {
-  const seen = looks(undriven(1), undriven(2), { claim: claim('running', 3), holder: holder(3) })
+  const seen = looks(undriven(1), undriven(2), { lock: claim('running', 3), holder: holder(3) })
 
   await thrownBy(ClusterBusyError, assertNoActiveRun(seen))
 })

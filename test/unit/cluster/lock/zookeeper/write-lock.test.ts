@@ -91,7 +91,7 @@ beforeEach(async () => {
   await ensemble.serving()
   await Promise.all(sessions.splice(0).map(session => session.close()))
   const broom = await open()
-  for (const path of [lockZnodePaths.holder, lockZnodePaths.claim])
+  for (const path of [lockZnodePaths.holder, lockZnodePaths.lock])
     if (await broom.exists(path)) await broom.delete(path, -1)
 })
 afterAll(async () => {
@@ -103,7 +103,7 @@ real('a claim says who, where, since when, and is gone after its release', async
   const session = await open()
   const claim = await take(session, 'r1')
 
-  expect((await readLockState(session)).claim?.node).toEqual({
+  expect((await readLockState(session)).lock?.node).toEqual({
     format: 1,
     cluster: 'c-1',
     run: 'r1',
@@ -117,7 +117,7 @@ real('a claim says who, where, since when, and is gone after its release', async
   await claim.hold.assertHeld()
 
   await claim.release()
-  expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
+  expect(await readLockState(session)).toEqual({ lock: undefined, holder: undefined })
   expect((await session.children(lockZnodePaths.rootPath)).toSorted()).toEqual(['reading', 'token'])
 })
 
@@ -166,7 +166,7 @@ real('a paused run is resumed on its workstation only, with a higher token', asy
 
   const again = await resume(await open(), 'r1')
   expect(again.hold.token).toBeGreaterThan(first.hold.token)
-  expect((await readLockStateWithoutSync(await open())).claim?.node.state).toBe('running')
+  expect((await readLockStateWithoutSync(await open())).lock?.node.state).toBe('running')
   await again.release()
   await expect(resume(await open(), 'r1')).rejects.toThrow(LockNotHeldError)
 })
@@ -180,7 +180,7 @@ real('adopting is refused while the driver is alive, and raises the token once i
   await first.leave()
   const adopted = await adopt(other, 'r1')
   expect(adopted.hold.token).toBeGreaterThan(first.hold.token)
-  expect((await readLockStateWithoutSync(other)).claim?.node).toMatchObject({
+  expect((await readLockStateWithoutSync(other)).lock?.node).toMatchObject({
     run: 'r1',
     who: ben,
     since: '2026-11-20T03:00:00.000Z',
@@ -237,7 +237,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   for (const way of ways) way.loseAnswerTo(multi(lockZnodePaths.holder))
   const claim = await take(session, 'r1')
   expect(lines).toEqual(['suspended', 'connected'])
-  expect(claim.hold.token).toBe((await readLockState(session)).claim?.node.token)
+  expect(claim.hold.token).toBe((await readLockState(session)).lock?.node.token)
 
   const { state } = session
   const way = ways.find(({ name }) => state.kind === 'connected' && state.serverName === name)
@@ -245,7 +245,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   for (const other of ways) other.loseAnswerTo(() => false)
   way.loseAnswerTo(multi(lockZnodePaths.holder))
   await claim.release()
-  expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
+  expect(await readLockState(session)).toEqual({ lock: undefined, holder: undefined })
 })
 
 real('without credentials the ghost of the crashed driver is waited for', async () => {
@@ -365,10 +365,10 @@ real('a driver whose holder or claim was removed by hand loses it at the next qu
   await intruder.delete(lockZnodePaths.holder, -1)
   await expect(one.hold.assertHeld()).rejects.toThrow(/removed, or its session ended/)
   expect(one.hold.lossSignal.reason).toBeInstanceOf(LockLostError)
-  await intruder.delete(lockZnodePaths.claim, -1)
+  await intruder.delete(lockZnodePaths.lock, -1)
 
   const two = await take(await open(), 'r2')
-  await intruder.delete(lockZnodePaths.claim, -1)
+  await intruder.delete(lockZnodePaths.lock, -1)
   await until('the loss, without being asked', () => two.hold.lossSignal.aborted)
 })
 
@@ -380,20 +380,20 @@ real('who was replaced can neither change nor release the claim of the new drive
   await expect(first.release()).rejects.toThrow(LockLostError)
   await expect(first.leave()).rejects.toThrow(LockLostError)
   await second.hold.assertHeld()
-  expect((await readLockStateWithoutSync(await open())).claim?.node).toMatchObject({ state: 'running', who: ben })
+  expect((await readLockStateWithoutSync(await open())).lock?.node).toMatchObject({ state: 'running', who: ben })
 })
 
 real('a claim written by another version, or by nobody we know, is refused and left as it is', async () => {
   const session = await open()
   for (const text of ['{"format":2,"run":"r1"}', '{"format":1}', 'hello']) {
-    await session.create(lockZnodePaths.claim, Buffer.from(text), 'persistent')
+    await session.create(lockZnodePaths.lock, Buffer.from(text), 'persistent')
     for (const attempt of [take(session, 'r2'), resume(session, 'r1'), adopt(session, 'r1')]) {
       const error = await thrownBy(DcosctlError, attempt)
       expect(error.code).toBe('REFUSED')
-      expect(error.message).toContain(lockZnodePaths.claim)
+      expect(error.message).toContain(lockZnodePaths.lock)
     }
-    expect((await session.get(lockZnodePaths.claim)).data.toString()).toBe(text)
-    await session.delete(lockZnodePaths.claim, -1)
+    expect((await session.get(lockZnodePaths.lock)).data.toString()).toBe(text)
+    await session.delete(lockZnodePaths.lock, -1)
   }
 })
 
@@ -403,7 +403,7 @@ real('a reading run is refused beside a run at work, goes beside a paused one, a
   const session = await open()
 
   const busy = await thrownBy(ClusterBusyError, read(session, 'b1'))
-  expect(busy.claim.run).toBe('r1')
+  expect(busy.lock.run).toBe('r1')
   expect(await listReadLocks(changing)).toEqual([])
 
   await claim.leave()

@@ -250,7 +250,7 @@ describe('all of ZooKeeper', () => {
 
   test('gets a snapshot with the live leaders, after a gate', async () => {
     const { ctx, planned } = await plan('stopped', { accept: ['lose-clickhouse-parts', 'shorter-kafka-retention'] })
-    const action = actionsOf(planned).find(one => one.type === 'lay-zookeeper-image')
+    const action = actionsOf(planned).find(one => one.type === 'stage-zookeeper-image')
     if (!action) throw new Error('the plan stages nothing')
     const files = new Map<string, Buffer>()
     vi.spyOn(lockZnodes, 'buildLockZnodesForRestoredData').mockResolvedValue([])
@@ -259,7 +259,7 @@ describe('all of ZooKeeper', () => {
       return 0
     })
 
-    await actionHandlers['lay-zookeeper-image'].perform({ ...action, masters: [] }, ctx, contextOf())
+    await actionHandlers['stage-zookeeper-image'].perform({ ...action, masters: [] }, ctx, contextOf())
 
     const open = (name: string) => bytesToStream(files.get(name) ?? Buffer.alloc(0))
     const found = await rebuildAndVerifyZookeeperTree({ names: [...files.keys()], open }, { fuzzEnd: 0n })

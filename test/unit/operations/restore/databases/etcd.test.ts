@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { etcdRestoredCheck } from '../../../../../src/operations/restore/etcd/etcd-restored-gate.ts'
 import { getEtcdRequiredKib, planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan-etcd.ts'
-import { layEtcdImageHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
+import { stageEtcdImageHandler } from '../../../../../src/operations/restore/etcd/stage-etcd-data.ts'
 import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'
 import { swapDataScript } from '../../../../../src/operations/restore/swap/scripts.ts'
 import { startAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
@@ -25,11 +25,11 @@ const beside = getSwapDataFolder('etcd', step.run)
 
 function stepsOf(ctx: ClusterContext, { stages }: DcosPlan) {
   const lay = stages.flatMap(({ parts }) => parts).find(part => part.kind === 'step')?.action
-  if (lay?.type !== 'lay-etcd-image') throw new Error('The plan stages nothing.')
+  if (lay?.type !== 'stage-etcd-image') throw new Error('The plan stages nothing.')
   const swap = { what: 'etcd', masters: lay.masters, backAfter: 60 } as const
   const steps = {
     lay,
-    stage: () => layEtcdImageHandler.perform(lay, ctx, step),
+    stage: () => stageEtcdImageHandler.perform(lay, ctx, step),
     stop: () => stopForSwapHandler.perform({ type: 'stop-for-swap', ...swap }, ctx, { ...step, finished: () => [lay] }),
     swap: () => swapDataHandler.perform({ type: 'swap-data', ...swap }, ctx, step),
     start: () => startAfterSwapHandler.perform({ type: 'start-after-swap', ...swap }, ctx, step),
@@ -144,7 +144,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     const steps = stepsOf(cluster.ctx, await cluster.plan())
     const laid = `${getSwapStateFolder('etcd', step.run)}/laid`
     await steps.stage()
-    expect(await layEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('in-place')
+    expect(await stageEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('in-place')
     await m1.sh(`rm -r ${beside} ${laid}`)
     for (const each of [steps.stop, steps.swap, steps.start]) await each()
     await cluster.untilHealthy()
@@ -175,7 +175,7 @@ describe('a restore of etcd', unless(etcdMissing()), () => {
     m1.program('/opt/mesosphere/bin/etcdctl', '')
     await expect(steps.stage()).rejects.toThrow('etcdctl has made no member')
 
-    expect(await layEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('absent')
+    expect(await stageEtcdImageHandler.probe(steps.lay, cluster.ctx, step)).toBe('absent')
   })
 
   test('is refused for a backup of another version of DC/OS', async () => {

@@ -23,13 +23,13 @@ const source = { store: '/s', backup: 'b', object: 'zookeeper/files.tar.zst', sh
 const zookeeper = buildRestoreZookeeperPlan({
   ...common,
   sample: [],
-  action: { type: 'lay-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
+  action: { type: 'stage-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
 })
 const oneLog = buildRebuildReplicatedLogsPlan({
   ...common,
   masters: ['m2'],
   sourceNodes: ['m1', 'm3'],
-  stageAction: { type: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
+  stageAction: { type: 'stage-log-image', masters: ['m2'], source: null, room: 1 },
 })
 const oneServer = buildMasterZookeeperRebuildPlan({ ...common, node: 'm2', sourceNodes: ['m1', 'm3'] })
 

@@ -67,7 +67,7 @@ test('without any mark all get their old data back', async () => {
 test('an image that a master has lost is copied again before anything is stopped', async () => {
   const swap = swapMasters()
   swap.loseImage('m2')
-  const image = { type: 'lay-log-image', masters, source: null, room: 1 } as const
+  const image = { type: 'stage-log-image', masters, source: null, room: 1 } as const
 
   await stopForSwapHandler.perform(steps.stop, swap.ctx, { ...first, finished: () => [image] })
 
