@@ -11,7 +11,7 @@ export const isSeverityAtLeast = (severity: Severity, minSeverity: Severity): bo
 /** A sort comparator that puts the highest severity first. */
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
 
-/** What is wrong. Stored and released data has its own words for these fields, such as `saw`, `remedy` and `next`. */
+/** What is wrong. */
 export interface Problem {
   readonly message: string
   readonly suggestion?: Suggestion | undefined

@@ -93,7 +93,7 @@ export const runEventSchema = z.discriminatedUnion('event', [
    */
   z.object({ event: z.literal('brought-back'), part, evidence: text, outcome: text.exactOptional() }),
   z.object({ event: z.literal('gate-unwell'), part, verdict: checkVerdictSchema }),
-  /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
+  /** The gate was healthy for as long as required, or was overridden (then `verdict.passed` is false). */
   z.object({ event: z.literal('gate-passed'), part, verdict: checkVerdictSchema }),
   /** What a gate has seen, for later ones. It is never displayed. */
   z.object({ event: z.literal('remembered'), changes: memoryChangesSchema }),

@@ -30,12 +30,12 @@ export type PartId = string
 /** A node's name, as used in the cluster file. */
 export type NodeName = string
 
-/** The base type of all actions. `do` selects the action handler. */
+/** The base type of all actions. `type` selects the action handler. */
 export interface ActionData {
   readonly type: string
 }
 
-/** The base type of all checks. `ask` selects the code that evaluates the check. */
+/** The base type of all checks. `type` selects the code that evaluates the check. */
 export interface CheckData {
   readonly type: string
 }
@@ -340,7 +340,7 @@ const verdictFieldsSchema = z.object({
   passed: z.boolean(),
   observed: z.string(),
   expected: z.string(),
-  /** Set if the check could not find out. `well` is then false, although there may be no problem. */
+  /** Set if the check could not find out. `passed` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
   /** What the operator should know although the check has passed, such as what it could not try. */
   warning: z.string().exactOptional(),

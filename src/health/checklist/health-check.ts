@@ -10,7 +10,7 @@ type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | '
 export type HealthFinding = CheckVerdict & {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
-  /** A fix of several steps. It replaces `remedy`. */
+  /** A fix of several steps. It replaces `suggestion`. */
   readonly next?: readonly Suggestion[]
 }
 
