@@ -101,7 +101,9 @@ class Scanner {
   }
 
   #leaveOut(cutStart: number, cutEnd: number): void {
-    this.firstLeftOutOffset = Math.min(this.firstLeftOutOffset, cutStart)
+    const isByteOrderMark = cutStart === 0 && this.#text.startsWith('\uFEFF')
+    if (!isByteOrderMark) this.firstLeftOutOffset = Math.min(this.firstLeftOutOffset, cutStart)
+
     const textBeforeCut = this.#text.slice(this.#keptUpTo, cutStart).trim()
     if (textBeforeCut !== '') this.#keptPieces.push(textBeforeCut)
     this.#keptUpTo = cutEnd

@@ -36,9 +36,11 @@ const rulesIn = (file: string, text: string): readonly string[] => {
 }
 
 test.each(Object.entries(shapes))('%s has the findings that it deserves, in every form', (_, shape) => {
-  const expected = [...shape.right, ...(shape.wrong ?? [])].toSorted()
-  for (const [file, write] of Object.entries(forms))
+  for (const [file, write] of Object.entries(forms)) {
+    const ofForm = file === 'with comments.json' ? ['not-strict-json'] : []
+    const expected = [...shape.right, ...(shape.wrong ?? []), ...ofForm].toSorted()
     expect({ file, rules: rulesIn(file, write(shape.definition)).toSorted() }).toEqual({ file, rules: expected })
+  }
 })
 
 test('on a cluster that can run them all, no agent is missed', () => {
