@@ -89,6 +89,17 @@ const unsavedPlans: Readonly<Partial<Record<Site, readonly string[]>>> = {
   moves: ['drain-agents', 'maintain-nodes'],
 }
 
+/** Renames by text, and so shares no code with the migration. */
+const withNewNames = (actions: object): object =>
+  JSON.parse(
+    JSON.stringify(actions)
+      .replaceAll('"do":"lay-', '"do":"stage-')
+      .replaceAll('"do":', '"type":')
+      .replaceAll('"way":', '"method":')
+      .replaceAll('"because":', '"reason":')
+      .replaceAll('"says":', '"message":'),
+  )
+
 describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the journals of %s, %s', (release, site) => {
   test('give their actions as they were written', () => {
     const runs = join(hostOf(release, site).home, '.local/state/dcosctl/lab/runs')
@@ -98,7 +109,7 @@ describe.each(releasedSites.filter(([, site]) => site in unsavedPlans))('the jou
     })
 
     expect(written.map(({ runbook }) => runbook)).toEqual(expect.arrayContaining([...(unsavedPlans[site] ?? [])]))
-    for (const plan of written) expect(listActions(parsePlan(plan))).toMatchObject(listActions(plan))
+    for (const plan of written) expect(listActions(parsePlan(plan))).toMatchObject(withNewNames(listActions(plan)))
   })
 })
 

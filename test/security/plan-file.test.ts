@@ -136,7 +136,7 @@ describe('a hostile string', () => {
   const hostile = "x'; touch /owned; '"
   /** Read by people and by dcosctl alone; the next test shows that they reach no shell unquoted either. */
   const isProse =
-    /notes|title|reason|because|why|store|runbook|\.id$|\.ids\.|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.(backup|command)$|archive\.source$|changes\.\d+\.(from|to)$/
+    /notes|title|reason|why|store|runbook|\.id$|\.ids\.|accepted|encryption|identity|keys|zone|\.was|\.(path|into|framework)$|roles|\.roots\.|madeFrom|what$|action\.(backup|command)$|archive\.source$|changes\.\d+\.(from|to)$/
 
   test('is refused in every value of a plan but words for people', () => {
     expect(parsePlan(everyPart)).toEqual(everyPart)
@@ -153,7 +153,8 @@ describe('a hostile string', () => {
     for (const action of everyAction) {
       const evil = [...stringsIn(action)]
         .filter(
-          path => !/^\.(do|node|masters|role|service|kind|what|how|way|marks)|objects.*(what|from|orElse)/.test(path),
+          path =>
+            !/^\.(type|node|masters|role|service|kind|what|how|method|marks)|objects.*(what|from|orElse)/.test(path),
         )
         .reduce((changed, path) => replaced(changed, path, hostile), action)
       sent.push(...(await scriptsOf(evil)))

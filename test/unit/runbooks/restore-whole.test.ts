@@ -99,7 +99,7 @@ describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('stops nothing before everything that can fail for long is done, and always starts it again', () => {
     const parts = plan.stages.flatMap(({ parts }) => parts)
     const down = parts.findIndex(({ kind }) => kind === 'during')
-    const laid = parts.findIndex(part => part.kind === 'step' && part.action.type.startsWith('lay-'))
+    const laid = parts.findIndex(part => part.kind === 'step' && part.action.type.startsWith('stage-'))
 
     const during = parts[down]
 

@@ -156,9 +156,7 @@ test('check --before upgrade says no beside it', async () => {
 
   const { json } = await reportWhetherUpgradeCanStart(fake.ctx, 'http://bootstrap.example/upgrade.sh')
 
-  expect(json.obstacles).toContainEqual(
-    expect.objectContaining({ message: expect.stringContaining('still runs on m2') }),
-  )
+  expect(json.obstacles).toContainEqual(expect.objectContaining({ says: expect.stringContaining('still runs on m2') }))
 })
 
 test('the steps of a lost run are named, and status finds them afterwards', async () => {

@@ -24,8 +24,8 @@ test.each(['manifest.json', 'iam/iam.sql.zst'])('an unreadable %s does not hide 
   expect(error).toMatchObject({ exitCode: 3, message: expect.stringContaining(`${unreadable} can't be read`) })
   expect(json).toMatchObject({
     backups: [
-      { backup: intact, passed: true },
-      { backup: damaged, passed: false },
+      { backup: intact, well: true },
+      { backup: damaged, well: false },
     ],
     unreadable: [{ backup: unreadable }],
     left: 0,

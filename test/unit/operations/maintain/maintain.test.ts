@@ -323,7 +323,7 @@ describe('gates', () => {
 describe('the plan', () => {
   test('drains first, and checks the host between the command and the reboot', async () => {
     expect(firstLane(await plan(cluster(), { command: 'true' }))).toMatch(
-      /may-go-down can-drain healthy-before-turn still-healthy move-instances may-go-down can-drain healthy-before-turn still-healthy drain-agent reopen-agent agent-standing healthy-before-turn still-healthy run-command docker-supported .*survives-reboot .*healthy-before-turn still-healthy reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
+      /may-go-down can-drain healthy-before-turn still-healthy move-instances may-go-down can-drain healthy-before-turn still-healthy drain-agent reopen-agent agent-state healthy-before-turn still-healthy run-command docker-supported .*survives-reboot .*healthy-before-turn still-healthy reboot-node machine-registered deactivate-agent same-machine docker-supported node-is-well machine-registered masters-reach-agent activate-agent .*tasks-return/,
     )
   })
 

@@ -26,6 +26,7 @@ import { type Check, checkSchema } from '../../../../src/plan/checks.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { listRollingParts } from '../../../../src/plan/estimate.ts'
+import { listActions } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { suggestForPausedRun } from '../../../../src/runs/reports/explain-outcome.ts'
 import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loose-ends.ts'
@@ -664,9 +665,7 @@ describe('an upgrade', () => {
   test('is rehearsed without a step that stops anything', async () => {
     const plan = await planEnsembleRehearsal(ensemble('3.4.14').ctx, await fromArchive())
 
-    expect(new Set(JSON.stringify(parsePlan(plan)).match(/"type":"[\w-]+"/g))).toEqual(
-      new Set(['"type":"rehearse-member"']),
-    )
+    expect(new Set(listActions(parsePlan(plan)).map(({ type }) => type))).toEqual(new Set(['rehearse-member']))
     expect(plan.stages.at(-1)?.parts).toMatchObject([{ check: { members: [{ archive: {}, programs: {} }, {}, {}] } }])
     expect(noteTexts(plan)).toEqual(['The upgrade will need --accept undocumented-path.'])
   })

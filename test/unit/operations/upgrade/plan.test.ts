@@ -183,7 +183,7 @@ test('a master with other data stops an upgrade at its first checks, but may sti
   })
   expect(json.obstacles).toContainEqual({
     id: 'hosts-ready',
-    message: expect.stringContaining('m1 has 5 znodes fewer'),
+    says: expect.stringContaining('m1 has 5 znodes fewer'),
     suggestion: expect.stringContaining('dcosctl restore --only zookeeper --node m1'),
   })
 })
