@@ -17,6 +17,7 @@ const noAnswerPrefix = 'the check failed to run: '
 /** While a service starts, its silence is no failure, so the screen gives only the reason. */
 export const describeFinding = ({ observed }: CheckVerdict): string => observed.replace(noAnswerPrefix, '')
 
+/** The state that a gate keeps from one poll to the next. */
 interface GatePoll {
   readonly gate: Gate
   readonly countdown: PollCountdown
@@ -24,10 +25,10 @@ interface GatePoll {
   wellSince?: number | undefined
   lastObserved?: string | undefined
   hasPassed?: boolean
-  /** The warning with which it has last passed. */
+  /** The warning with which the gate last passed. The same warning is not journaled again. */
   warning?: string | undefined
   trackFlaps?: ReturnType<typeof createFlapTracker>
-  /** Those of the last poll that had any to tell. */
+  /** The differences in the last answer. They are kept while the check gets no answer, so that their age counts on. */
   differences?: readonly string[]
   /** The monotonic time (ms) at which a gate that had answers has lost them. */
   unknownSince?: number | undefined
@@ -42,18 +43,21 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
   const pollStates = gates.map(
     (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopSignal) }),
   )
+
   let [blockingPoll] = pollStates
   for (;;) {
     for (const [index, pollState] of pollStates.entries()) {
       const stopReason = await pollOnce(driver, pollState)
       if (stopReason) return stopReason
       if (pollState.wellSince !== undefined) continue
+
       // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const laterPoll of pollStates.slice(index))
         Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
       blockingPoll = pollState
       break
     }
+
     const unpassedPolls = pollStates.filter(({ hasPassed }) => !hasPassed)
     if (unpassedPolls.length === 0) return undefined
     await blockingPoll?.countdown.wait(Math.max(...unpassedPolls.map(poll => msUntilSteady(poll, clock.monotonic()))))
@@ -65,10 +69,12 @@ export async function watchGate(driver: RunDriver, gate: Gate, seconds: number):
   const { clock } = driver.ports
   const endMs = clock.monotonic() + seconds * 1000
   const startCountdown = () => startPollCountdown(gate.patience, clock, driver.stopSignal)
+
   for (let poll: GatePoll = { gate, countdown: startCountdown() }; ;) {
     const isLastPoll = clock.monotonic() >= endMs
     const stopReason = await pollOnce(driver, poll)
     if (stopReason || (isLastPoll && poll.hasPassed)) return stopReason
+
     await poll.countdown.wait(poll.hasPassed ? endMs - clock.monotonic() : undefined)
     if (poll.hasPassed) poll = { gate, countdown: startCountdown(), hasPassed: true, warning: poll.warning }
   }
@@ -77,6 +83,7 @@ export async function watchGate(driver: RunDriver, gate: Gate, seconds: number):
 const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (nowMs - wellSince)
 
+/** Asks the check once, and journals what is new. Returns a reason only if the run must stop. */
 async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
   const gateId = gate.id
@@ -84,23 +91,15 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
   countdown.extendBy(answer.extraSeconds ?? 0)
-  poll.trackFlaps ??= createFlapTracker(gate.patience.within * 1000)
-  const answeredAtMs = driver.ports.clock.monotonic()
-  poll.unknownSince = answer.unknown ? (poll.unknownSince ?? (poll.differences ? answeredAtMs : -Infinity)) : undefined
-  poll.differences = answer.differences ?? (answer.unknown ? (poll.differences ?? []) : [])
-  const course = poll.trackFlaps(poll.differences, answeredAtMs, countdown.isOver())
-  const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
-  const isOnlyWarning = (answer.onlyWarns || (answer.mayFlap && course === 'flapping')) && countdown.isOver()
-  const verdict: CheckVerdict = isOnlyWarning ? { ...fields, passed: true, warning: answer.observed } : answer
+
+  const { isFlapping, isFailureNew } = trackAnswer(poll, answer, driver.ports.clock.monotonic())
+  const mayPassWithWarning = answer.onlyWarns || (answer.mayFlap && isFlapping)
+  const verdict = mayPassWithWarning && countdown.isOver() ? toWarning(answer) : answer
   const isFine = verdict.passed || isAccepted(gate, verdict, driver.state)
-  // A gate that has passed is still polled, and may find something new to say.
-  const hasNews = verdict.passed && (verdict.differences || (verdict.warning && verdict.warning !== poll.warning))
-  if (isFine && poll.hasPassed && !hasNews) return undefined
+  if (isFine && poll.hasPassed && !hasNews(poll, verdict)) return undefined
   driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
-  const monotonicNowMs = driver.ports.clock.monotonic()
-  poll.wellSince = isFine ? (poll.wellSince ?? monotonicNowMs) : undefined
-  poll.hasPassed = msUntilSteady(poll, monotonicNowMs) <= 0
+  trackHealthyTime(poll, isFine, driver.ports.clock.monotonic())
   if (poll.hasPassed) {
     poll.warning = verdict.warning
     await driver.record({ event: 'gate-passed', part: gateId, verdict })
@@ -109,26 +108,73 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
     poll.lastObserved = undefined
     return undefined
   }
-  // An override covers what the journal has, and `saw` may name only the first few.
+
+  // The differences are compared too: an override covers what the journal has, and `observed` may name only a few.
   const observed = JSON.stringify([verdict.observed, verdict.differences])
   if (observed !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
   poll.lastObserved = observed
-  // An election at the last poll is no reason to pause.
-  const isNew =
-    poll.unknownSince === undefined
-      ? course === 'new' && poll.differences.length > 0
-      : answeredAtMs - poll.unknownSince < gate.patience.within * 1000
-  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && !isNew)
+
+  // A failure that has only just begun, such as an election at the last poll, is no reason to pause.
+  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && !isFailureNew)
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
-  return isGateTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
+  if (!isGateTimeUp || hasDroppedNode) return undefined
+  return driver.halted(gateId) ?? toGateStop(gate, verdict)
 }
 
+interface FailureTrend {
+  /** True if differences come and go, and none of them lasts. */
+  readonly isFlapping: boolean
+  /** True if the failure began during the wait, and has not yet lasted for the gate's time limit. */
+  readonly isFailureNew: boolean
+}
+
+/** Notes the answer in `poll`, and compares it with the earlier ones. */
+function trackAnswer(poll: GatePoll, answer: CheckVerdict, nowMs: number): FailureTrend {
+  const limitMs = poll.gate.patience.within * 1000
+  if (answer.unknown) {
+    // A check that has been silent from the first poll on gets no extra time.
+    const isFirstPoll = poll.differences === undefined
+    poll.unknownSince ??= isFirstPoll ? -Infinity : nowMs
+    poll.differences = answer.differences ?? poll.differences ?? []
+  } else {
+    poll.unknownSince = undefined
+    poll.differences = answer.differences ?? []
+  }
+
+  poll.trackFlaps ??= createFlapTracker(limitMs)
+  const course = poll.trackFlaps(poll.differences, nowMs, poll.countdown.isOver())
+  const isFlapping = course === 'flapping'
+  if (poll.unknownSince !== undefined) return { isFlapping, isFailureNew: nowMs - poll.unknownSince < limitMs }
+  return { isFlapping, isFailureNew: course === 'new' && poll.differences.length > 0 }
+}
+
+/** A gate passes once its answers have been fine for `patience.steady` without a break. */
+function trackHealthyTime(poll: GatePoll, isFine: boolean, nowMs: number): void {
+  poll.wellSince = isFine ? (poll.wellSince ?? nowMs) : undefined
+  poll.hasPassed = msUntilSteady(poll, nowMs) <= 0
+}
+
+/** Turns a failure into a pass with a warning, without the fields that only a failure has. */
+function toWarning(answer: CheckVerdict): CheckVerdict {
+  const { unknown: _, differences: _names, isLocal: _scope, ...fields } = answer
+  return { ...fields, passed: true, warning: answer.observed }
+}
+
+/** A gate that has passed is still polled, and may find something new for the journal. */
+function hasNews(poll: GatePoll, { passed, differences, warning }: CheckVerdict): boolean {
+  if (!passed) return false
+  if (differences) return true
+  return Boolean(warning) && warning !== poll.warning
+}
+
+/** Returns true if the gate may be overridden, and the operator has accepted each of its failures. */
 function isAccepted(gate: Gate, verdict: CheckVerdict, { accepted }: RunState): boolean {
   const failures = listFailures(gate.id, verdict)
   return !findOverrideBan(gate, verdict) && failures.length > 0 && failures.every(name => accepted.has(name))
 }
 
+/** Returns undefined if the run stops meanwhile. An error of the check becomes a failed verdict. */
 async function runCheck<C extends CheckData>(
   driver: RunDriver & { readonly ports: EnginePorts<ActionData, C> },
   { id, check }: Gate<C>,
@@ -137,10 +183,12 @@ async function runCheck<C extends CheckData>(
   const { ports, state } = driver
   const checkType: C['type'] = check.type
   const checker: GateChecker<C, unknown> = ports.checkers[checkType]
+
   try {
     const runInfo = getRunInfo(driver)
     const result = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
     if (result === undefined) return undefined
+
     const { observed, suggestion } = result.value
     return {
       ...result.value,
