@@ -1,16 +1,16 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
 
 import { formatDuration } from '../base/text/durations.ts'
-import type { Lane, NodeName, RollingPart } from '../plan/types.ts'
+import type { NodeName, RollingPart } from '../plan/types.ts'
 import { getWidth } from '../plan/width.ts'
 import type { ActiveLanes } from './active-lanes.ts'
-import { isBlockedByFailures, isCanaryPhase } from './budget.ts'
+import { isCanaryPhase } from './budget.ts'
 import { sleepUnlessAborted } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { watchGate } from './gate.ts'
-import { runLane } from './lane.ts'
-import { hasLaneBegun, hasLaneWorked } from './lane-progress.ts'
+import { hasLaneBegun } from './lane-progress.ts'
+import { LaneQueues } from './lane-queues.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { findPlannedStop } from './planned-stop.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
@@ -22,96 +22,33 @@ import { findWindowStop } from './window.ts'
  */
 export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart): Promise<RunStopReason | undefined> {
   const rollingState = getPartOrThrow(driver.state.rollings, rollingPart.id)
-  const lanesByNode = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
-  const getLane = (node: NodeName): Lane => getPartOrThrow(lanesByNode, node)
-  const { resumedNodes, toRetry, waitingNodes } = buildLaneQueues(rollingPart, driver.state)
-  const activeLanes: ActiveLanes = {
-    underWay: new Set(),
-    failedLanes: [],
-    toRetry,
-    waitingNodes,
-    laneEnded: Promise.withResolvers(),
-  }
-  let noNextLaneStopReason: RunStopReason | undefined
-
-  const startLane = (node: NodeName, startReason?: string): void => {
-    activeLanes.underWay.add(node)
-    runLane(driver, rollingPart, getLane(node), startReason, activeLanes).then(() => {
-      activeLanes.underWay.delete(node)
-      activeLanes.laneEnded.resolve()
-      activeLanes.laneEnded = Promise.withResolvers()
-    })
-  }
-  const isAllowed = (node?: NodeName): boolean =>
-    !isBlockedByFailures(driver.state, rollingPart, node === undefined ? undefined : getLane(node), activeLanes)
-  const listRetries = (): readonly NodeName[] => toRetry.map(({ node }) => node).filter(isAllowed)
-  const hasQueuedLane = (): boolean =>
-    resumedNodes.some(isAllowed) || listRetries().length > 0 || (waitingNodes.length > 0 && isAllowed())
-  let seenDroppedNodeCount = driver.state.dropped.size
-  const removeDroppedNodes = (): void => {
-    if (seenDroppedNodeCount === driver.state.dropped.size) return
-    seenDroppedNodeCount = driver.state.dropped.size
-    const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
-    for (const nodeQueue of [resumedNodes, waitingNodes]) keepOnly(nodeQueue, isInRun)
-    for (const laneQueue of [toRetry, activeLanes.failedLanes])
-      keepOnly<{ readonly node: NodeName }>(laneQueue, ({ node }) => isInRun(node))
-  }
-  const mayStartLane = (): boolean =>
-    !activeLanes.haltReason &&
-    !activeLanes.laneError &&
-    !noNextLaneStopReason &&
-    !driver.stopSignal.aborted &&
-    hasQueuedLane()
+  const queues = new LaneQueues(driver, rollingPart)
+  const { activeLanes } = queues
 
   for (;;) {
-    removeDroppedNodes()
-    if (activeLanes.underWay.size === 0 && !mayStartLane()) break
-    const awaitsPlannedStop = findPlannedStop(driver.state, 'canaries', rollingPart.id) !== undefined
-    const width = getWidth(rollingPart, rollingState.changedNodes.length)
-    const maxParallelLanes = awaitsPlannedStop || isCanaryPhase(rollingPart, rollingState) ? 1 : width
-    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes) {
-      await activeLanes.laneEnded.promise
-      continue
+    queues.removeDroppedNodes()
+    if (activeLanes.underWay.size === 0 && !queues.mayStartLane()) break
+
+    const move = decideNextMove(driver, rollingPart, rollingState, queues)
+    switch (move.type) {
+      case 'wait':
+        await activeLanes.laneEnded.promise
+        break
+      case 'resume':
+        queues.resume(move.node)
+        break
+      case 'stop':
+        queues.noNextLaneReason = move.reason
+        break
+      case 'soak':
+        queues.noNextLaneReason = await soak(driver, rollingPart)
+        break
+      case 'choose': {
+        const choice = await chooseNextLane(driver, rollingPart, move.candidates, activeLanes)
+        if ('start' in choice) queues.startIfStillAllowed(choice.start, choice.reason)
+        else if ('stop' in choice) queues.noNextLaneReason = choice.stop
+      }
     }
-    const resumedNode = resumedNodes.find(isAllowed)
-    if (resumedNode) {
-      keepOnly(resumedNodes, node => node !== resumedNode)
-      startLane(resumedNode)
-      continue
-    }
-    const plannedStop = mustSoak(rollingPart, rollingState) ? undefined : findCanaryStop(rollingPart, driver.state)
-    if (plannedStop && !listRetries().some(node => hasLaneBegun(driver.state, getLane(node)))) {
-      noNextLaneStopReason = plannedStop
-      continue
-    }
-    const timeWindowStopReason = findWindowStop(driver, rollingPart)
-    const retryableNodes = listRetries().filter(
-      node => !timeWindowStopReason || hasLaneBegun(driver.state, getLane(node)),
-    )
-    const isNodeHalfDone = retryableNodes.some(node => hasLaneBegun(driver.state, getLane(node)))
-    if (timeWindowStopReason && retryableNodes.length === 0) {
-      // A lane that is under way may have to wait and be chosen again.
-      if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else noNextLaneStopReason = getHalfDoneStop(rollingPart, driver.state) ?? timeWindowStopReason
-      continue
-    }
-    if (mustSoak(rollingPart, rollingState) && !isNodeHalfDone) {
-      if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else noNextLaneStopReason = await soak(driver, rollingPart)
-      continue
-    }
-    // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
-    // it all failed lanes, since the others may be waiting for one whose node is down.
-    const isRanked = rollingPart.order === 'by-rank' && !isNodeHalfDone
-    const candidateNodes =
-      retryableNodes.length > 0 ? [...retryableNodes, ...(isRanked ? waitingNodes : [])] : waitingNodes
-    const nextLaneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
-    if ('start' in nextLaneChoice && mayStartLane() && isAllowed(nextLaneChoice.start)) {
-      const retriedLane = toRetry.find(({ node }) => node === nextLaneChoice.start)
-      if (retriedLane) toRetry.splice(toRetry.indexOf(retriedLane), 1)
-      else waitingNodes.splice(waitingNodes.indexOf(nextLaneChoice.start), 1)
-      startLane(nextLaneChoice.start, retriedLane ? retriedLane.reason : nextLaneChoice.reason)
-    } else if ('stop' in nextLaneChoice) noNextLaneStopReason = nextLaneChoice.stop
   }
 
   if (activeLanes.laneError) throw activeLanes.laneError.error
@@ -119,40 +56,72 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     driver.halted(rollingPart.id) ??
     activeLanes.haltReason ??
     getFailureStop(rollingPart, activeLanes) ??
-    noNextLaneStopReason ??
+    queues.noNextLaneReason ??
     getHeldNodesStop(rollingPart, driver.state) ??
     findCanaryStop(rollingPart, driver.state)
   )
 }
 
-function keepOnly<T>(list: T[], shouldKeep: (item: T) => boolean): void {
-  for (let index = list.length - 1; index >= 0; index--) if (!shouldKeep(list[index] as T)) list.splice(index, 1)
+type NextMove =
+  | { readonly type: 'wait' }
+  | { readonly type: 'resume'; readonly node: NodeName }
+  | { readonly type: 'stop'; readonly reason: RunStopReason }
+  | { readonly type: 'soak' }
+  | { readonly type: 'choose'; readonly candidates: readonly NodeName[] }
+
+/** The first rule that applies wins. `wait` means until a lane ends, and `stop` that no further lane starts. */
+function decideNextMove(
+  driver: RunDriver,
+  rollingPart: RollingPart,
+  rollingState: RollingState,
+  queues: LaneQueues,
+): NextMove {
+  const { underWay, waitingNodes } = queues.activeLanes
+  const maxParallelLanes = getMaxParallelLanes(rollingPart, rollingState, driver.state)
+  if (!queues.mayStartLane() || underWay.size >= maxParallelLanes) return { type: 'wait' }
+
+  const resumedNode = queues.findNodeToResume()
+  if (resumedNode) return { type: 'resume', node: resumedNode }
+
+  // A node that failed halfway may be down, so no planned stop, closed window or soak may delay its retry.
+  const retryNodes = queues.listRetries()
+  const halfDoneNodes = retryNodes.filter(node => queues.hasBegun(node))
+  const isNodeHalfDone = halfDoneNodes.length > 0
+
+  const isSoakDue = mustSoak(rollingPart, rollingState)
+  const plannedStop = isSoakDue ? undefined : findCanaryStop(rollingPart, driver.state)
+  if (plannedStop && !isNodeHalfDone) return { type: 'stop', reason: plannedStop }
+
+  const windowStop = findWindowStop(driver, rollingPart)
+  if (windowStop) {
+    if (isNodeHalfDone) return { type: 'choose', candidates: halfDoneNodes }
+    // A lane that is under way may have to wait and be chosen again.
+    if (underWay.size > 0) return { type: 'wait' }
+    return { type: 'stop', reason: getHalfDoneStop(rollingPart, driver.state) ?? windowStop }
+  }
+
+  if (isSoakDue && !isNodeHalfDone) return underWay.size > 0 ? { type: 'wait' } : { type: 'soak' }
+
+  if (retryNodes.length === 0) return { type: 'choose', candidates: waitingNodes }
+  // Failed lanes go before new ones. A retry takes its node down again, so the chooser must approve it too. The chooser
+  // gets all failed lanes, since the others may be waiting for one whose node is down.
+  const isRanked = rollingPart.order === 'by-rank' && !isNodeHalfDone
+  return { type: 'choose', candidates: isRanked ? [...retryNodes, ...waitingNodes] : retryNodes }
 }
 
-/** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
-function buildLaneQueues({ id, lanes }: RollingPart, state: RunState) {
-  const rollingState = getPartOrThrow(state.rollings, id)
-  const underWay: Lane[] = []
-  const retryLanes: ActiveLanes['toRetry'] = []
-  const waitingNodes: NodeName[] = []
-  for (const { node, parts } of lanes) {
-    const lane = getPartOrThrow(rollingState.lanes, node)
-    if (lane.is === 'finished' || lane.is === 'dropped') continue
-    if (lane.is === 'under-way') underWay.push({ node, parts })
-    else if (state.held.has(node)) continue
-    else if (lane.is === 'stopped') retryLanes.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
-    else waitingNodes.push(node)
-  }
-  // A node that may be down goes before one that is untouched.
-  underWay.sort((a, b) => Number(hasLaneWorked(state, b)) - Number(hasLaneWorked(state, a)))
-  return { resumedNodes: underWay.map(({ node }) => node), toRetry: retryLanes, waitingNodes }
+/** Nodes go one at a time while they are canaries, and while a planned stop after the canaries lies ahead. */
+function getMaxParallelLanes(rollingPart: RollingPart, rollingState: RollingState, state: RunState): number {
+  const awaitsPlannedStop = findPlannedStop(state, 'canaries', rollingPart.id) !== undefined
+  const width = getWidth(rollingPart, rollingState.changedNodes.length)
+  return awaitsPlannedStop || isCanaryPhase(rollingPart, rollingState) ? 1 : width
 }
 
 function mustSoak(rollingPart: RollingPart, rollout: RollingState): boolean {
-  return rollingPart.canaries > 0 && rollingPart.soak > 0 && !rollout.hasSoaked && !isCanaryPhase(rollingPart, rollout)
+  const hasSoak = rollingPart.canaries > 0 && rollingPart.soak > 0
+  return hasSoak && !rollout.hasSoaked && !isCanaryPhase(rollingPart, rollout)
 }
 
-/** Where the plan has no canaries, the first node that was changed is one. */
+/** Returns the planned stop after the canaries, once they are done. Without canaries, the first changed node is one. */
 function findCanaryStop(rollingPart: RollingPart, state: RunState): RunStopReason | undefined {
   const rollout = getPartOrThrow(state.rollings, rollingPart.id)
   const areDone = rollout.changedNodes.length > 0 && !isCanaryPhase(rollingPart, rollout)
@@ -162,6 +131,7 @@ function findCanaryStop(rollingPart: RollingPart, state: RunState): RunStopReaso
 async function soak(driver: RunDriver, { id, soak, soakGate }: RollingPart): Promise<RunStopReason | undefined> {
   const text = `${soakGate ? 'watching the canaries' : 'waiting'} for ${formatDuration(soak)} before the others follow`
   driver.emit({ event: 'waiting', part: id, text })
+
   const stopReason = soakGate && (await watchGate(driver, soakGate, soak))
   if (!soakGate) await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)
   if (!stopReason && !driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: id })
@@ -172,6 +142,7 @@ function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveL
   const [firstFailedLane] = failedLanes
   if (!firstFailedLane) return undefined
   if (budget.failures === 0 || failedLanes.length <= budget.failures) return firstFailedLane.stop
+
   const failedNodesText = failedLanes.map(({ node }) => node).join(', ')
   const overBudgetMessage = `${failedLanes.length} of ${lanes.length} nodes failed (${failedNodesText}), and at most ${budget.failures} may. The first failure: ${firstFailedLane.stop.reason}`
   return { ...firstFailedLane.stop, why: 'budget', reason: overBudgetMessage }
@@ -181,6 +152,7 @@ function getHeldNodesStop({ id }: RollingPart, { rollings: rollingStates, held }
   const { lanes: laneStates } = getPartOrThrow(rollingStates, id)
   const unfinishedHolds = [...held].filter(([node]) => laneStates.has(node) && laneStates.get(node)?.is !== 'finished')
   if (unfinishedHolds.length === 0) return undefined
+
   const holdTexts = unfinishedHolds.map(([heldNode, { by, reason }]) => `${heldNode} is on hold by ${by}: ${reason}`)
   return { part: id, why: 'gate', reason: `all other nodes are done, but ${holdTexts.join('; ')}` }
 }
