@@ -62,13 +62,16 @@ export async function resumeZookeeperLock(
       throw new ClusterLockedError(lock.node, holder?.node, 'It was started on another host.')
     }
     if (!holder) return lock.node
+
     const { pid } = holder.node.who
     const isSameSession = holder.stat.ephemeralOwner === session.id
     if (pid !== who.pid && isProcessAlive(pid)) {
-      // To close that process's session would end its lock.
+      // The session is shared with that process, so closing it would end that process's lock.
       if (isSameSession) session.detach()
       throw new ClusterLockedError(lock.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
+
+    // The holder's process is gone, or is this one. Its znode stays until its session expires.
     if (isSameSession) return lock.node
     if (clock.monotonic() >= oldSessionDeadlineMs) throw new ClusterLockedError(lock.node, holder.node)
     return 'wait'
@@ -110,6 +113,7 @@ async function becomeDriver(
       await pause(retryIntervalMs)
       continue
     }
+
     const lockRecord: LockRecord = { ...decision, who: options.who, state: 'running', token: tokenCounter.token + 1 }
     try {
       return createHeldLock(
@@ -146,8 +150,12 @@ function buildDriverChanges(
 
 /** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
 async function isOurs({ session, run }: ZookeeperLockOptions, ourLock: LockRecord, error: unknown): Promise<boolean> {
-  if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
-  if (!(error instanceof ZookeeperConnectionLostError && error.wasRequestSent)) throw error
+  const hasLostRace =
+    error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError
+  if (hasLostRace) return false
+  const mayHaveSucceeded = error instanceof ZookeeperConnectionLostError && error.wasRequestSent
+  if (!mayHaveSucceeded) throw error
+
   const { lock: storedLock, holder } = await readLockState(session).catch((lockReadError: unknown) => {
     throw new LockUnconfirmedError(run, lockReadError)
   })
@@ -173,18 +181,16 @@ function createHeldLock(
       try {
         return await session.multi([tokenVersionCheck, ...zkMultiOps])
       } catch (error) {
-        if (error instanceof ZookeeperConnectionLostError && !lockHandle.lossSignal.aborted) {
-          const lockState = await readLockState(session).catch(ignoreConnectionLost)
-          if (lockState && isDone(lockState)) return
-          continue
-        }
         if (lockHandle.lossSignal.aborted) throw lockHandle.lossSignal.reason
-        if (error instanceof BadVersionError) throw new LockLostError('another process has taken it', run, error)
-        if (error instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, error)
-        throw error
+        if (!(error instanceof ZookeeperConnectionLostError)) throw explainFailedWrite(error, run)
       }
+
+      // The connection was lost, perhaps only after the server had applied the changes.
+      const lockState = await readLockState(session).catch(ignoreConnectionLost)
+      if (lockState && isDone(lockState)) return
     }
   }
+
   const toSetOp = (newLockRecord: LockRecord): MultiOp => ({
     set: lockZnodePaths.lock,
     data: encodeLockRecord(newLockRecord),
@@ -207,4 +213,11 @@ function createHeldLock(
       stopKeepAlive()
     },
   }
+}
+
+/** A changed token counter or a missing znode means that the lock is lost. Any other error is returned as it is. */
+function explainFailedWrite(error: unknown, run: string): unknown {
+  if (error instanceof BadVersionError) return new LockLostError('another process has taken it', run, error)
+  if (error instanceof NoNodeError) return new LockLostError('it was removed, or its session ended', run, error)
+  return error
 }
