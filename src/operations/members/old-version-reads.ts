@@ -5,39 +5,65 @@ import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { isOlder, knowsCreate2InMulti } from '../../cluster/ensemble/releases.ts'
 import { parseDataFileNames, selectTransactionLogsAfterZxid } from '../../formats/zookeeper/choose-files.ts'
 import { decodeSnapshot } from '../../formats/zookeeper/snapshot.ts'
-import type { TxnBody } from '../../formats/zookeeper/transaction.ts'
+import type { Transaction, TxnBody } from '../../formats/zookeeper/transaction.ts'
 import { decodeTransactionLog } from '../../formats/zookeeper/transaction-log.ts'
 import { CONTAINER_OWNER } from '../../formats/zookeeper/tree.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 type Open = (filePath: string) => Promise<AsyncIterable<Uint8Array>>
 
-/** Returns what this version is known not to read, or undefined. */
+/** Names the first data that this version is known not to read. Returns undefined if there is none. */
 export async function findUnreadableData(
   version: string,
   dataFilePaths: readonly string[],
   openFile: Open,
 ): Promise<string | undefined> {
   if (knowsCreate2InMulti(version)) return undefined
-  const isBefore35 = isOlder(version, '3.5.0')
+
   const { snapshots, logs } = parseDataFileNames(dataFilePaths)
   const snapshot = snapshots.at(-1)
-  if (isOlder(version, '3.6.0') && snapshot && snapshot.compression !== 'none') return `${snapshot.file} is compressed`
-  for (const { file: logPath } of selectTransactionLogsAfterZxid(logs, snapshot?.zxid ?? 0n))
-    for await (const decodedPart of decodeTransactionLog(await openFile(logPath))) {
-      for (const { transaction } of decodedPart.kind === 'records' ? decodedPart.records : []) {
-        const { zxid, change: txnBody, isZk35Plus: needsZk35 } = transaction
-        const unreadableReason =
-          isBefore35 && (needsZk35 || createsNewKind(txnBody))
-            ? 'is of a kind that came with 3.5'
-            : zxid > (snapshot?.zxid ?? 0n) && hasCreate2InMulti(txnBody) && 'is a multi that it would silently skip'
-        if (unreadableReason) return `transaction 0x${zxid.toString(16)} in ${logPath} ${unreadableReason}`
-      }
+  const isCompressed = snapshot !== undefined && snapshot.compression !== 'none'
+  if (isCompressed && isOlder(version, '3.6.0')) return `${snapshot.file} is compressed`
+
+  const isBefore35 = isOlder(version, '3.5.0')
+  const snapshotZxid = snapshot?.zxid ?? 0n
+  for (const { file } of selectTransactionLogsAfterZxid(logs, snapshotZxid)) {
+    const unreadable = await findUnreadableTransaction(file, openFile, { isBefore35, snapshotZxid })
+    if (unreadable) return unreadable
+  }
+
+  return snapshot && isBefore35 ? findZnodeOfNewKind(snapshot.file, openFile) : undefined
+}
+
+/** The old version's replay of the logs, which begins after `snapshotZxid`. */
+interface Replay {
+  readonly isBefore35: boolean
+  readonly snapshotZxid: bigint
+}
+
+async function findUnreadableTransaction(logPath: string, openFile: Open, replay: Replay): Promise<string | undefined> {
+  for await (const decodedPart of decodeTransactionLog(await openFile(logPath))) {
+    if (decodedPart.kind !== 'records') continue
+    for (const { transaction } of decodedPart.records) {
+      const reason = findWhyReplayFails(transaction, replay)
+      if (reason) return `transaction 0x${transaction.zxid.toString(16)} in ${logPath} ${reason}`
     }
-  if (!snapshot || !isBefore35) return undefined
-  for await (const decoded of decodeSnapshot(await openFile(snapshot.file))) {
-    const znode = decoded.kind === 'znodes' && decoded.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
-    if (znode) return `${Buffer.from(znode.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
+  }
+  return undefined
+}
+
+function findWhyReplayFails({ zxid, change, isZk35Plus }: Transaction, replay: Replay): string | undefined {
+  if (replay.isBefore35 && (isZk35Plus || createsNewKind(change))) return 'is of a kind that came with 3.5'
+  // A skipped multi does no harm if the snapshot has its effect already.
+  if (zxid > replay.snapshotZxid && hasCreate2InMulti(change)) return 'is a multi that it would silently skip'
+  return undefined
+}
+
+async function findZnodeOfNewKind(snapshotPath: string, openFile: Open): Promise<string | undefined> {
+  for await (const decoded of decodeSnapshot(await openFile(snapshotPath))) {
+    if (decoded.kind !== 'znodes') continue
+    const znode = decoded.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
+    if (znode) return `${Buffer.from(znode.key, 'latin1')} in ${snapshotPath} is a container or TTL znode`
   }
   return undefined
 }
@@ -50,6 +76,7 @@ const createsNewKind = (txnBody: TxnBody): boolean =>
 const hasCreate2InMulti = (txnBody: TxnBody): boolean =>
   txnBody.kind === 'multi' && txnBody.subChanges.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
 
+/** A snapshot marks containers and TTL znodes by special values in place of the owner's session id. */
 const hasNewKind = (owner: bigint): boolean => owner === CONTAINER_OWNER || owner >> 40n === 0xff0000n
 
 export async function findDataThatVersionCannotRead(
@@ -66,6 +93,7 @@ export async function findDataThatVersionCannotRead(
     args: [dataDir, dataLogDir],
     timeoutMs: 30_000,
   })
+
   return findUnreadableData(zookeeperVersion, [...new Set(findOutput.split('\n'))], filePath =>
     host.stream('exec cat -- "$1"', {
       isLarge: true,

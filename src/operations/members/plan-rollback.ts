@@ -28,12 +28,22 @@ import { describeRollbackLimit } from './version-steps.ts'
 
 const holdsVersionScript = readScript(import.meta, 'scripts/holds-version.sh')
 
+interface ChangedMember {
+  readonly node: NodeName
+  /** The lines that the run has added to zoo.cfg. */
+  readonly lines: readonly string[]
+  /** The switch of programs, if the run has begun it. */
+  readonly switched: (ProgramSwitch & { readonly isFinished: boolean }) | undefined
+  /** The switch of programs in the plan, begun or not. */
+  readonly planned: ProgramSwitch | undefined
+}
+
 /** Returns what the run has begun to change on each member. A step that was only started may be half done. */
-function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
+function listChangedMembers(plan: DcosPlan, { steps }: RunState): readonly ChangedMember[] {
   const memberLanes = plan.stages.flatMap(({ parts }) =>
     parts.flatMap(part => (part.kind === 'rolling' && part.id === 'members' ? part.lanes : [])),
   )
-  return memberLanes.flatMap(({ node, parts }) => {
+  const members = memberLanes.map(({ node, parts }): ChangedMember => {
     const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
     const addedSettingLines = begun.flatMap(({ action }) => (action.type === 'add-settings' ? action.lines : []))
     const [switched] = begun.flatMap(({ id, action }) =>
@@ -42,8 +52,9 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
     const [planned] = parts.flatMap(lanePart =>
       lanePart.kind === 'step' && lanePart.action.type === 'switch-programs' ? [lanePart.action.programs] : [],
     )
-    return switched || addedSettingLines.length > 0 ? [{ node, lines: addedSettingLines, switched, planned }] : []
+    return { node, lines: addedSettingLines, switched, planned }
   })
+  return members.filter(({ switched, lines }) => switched !== undefined || lines.length > 0)
 }
 
 /** Returns the way back from an upgrade from an archive, or a change of settings, that has touched a member. */
@@ -59,7 +70,7 @@ export function suggestRollback({ run: runName, plan, steps: states }: RunState)
 export async function planEnsembleRollback(ctx: ClusterContext, state: RunState): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A rollback')
   const planner = getRunbookTraits(state.plan).changesSettings ? planSettingsRollback : planUpgradeRollback
-  // The run's acceptance of an outage holds for its way back. What is still open is left to the command.
+  // The run's acceptance of an outage holds for its way back. The command asks for any other acceptance.
   return applyConsent(await planner(ctx, state), { accepted: state.plan.accepted, plan: true }, '')
 }
 
@@ -76,40 +87,11 @@ async function planUpgradeRollback(ctx: ClusterContext, state: RunState): Promis
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
       suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER --accept other-release --reason '…'`,
     )
+
   const changedMembers = listChangedMembers(upgradePlan, state).filter(({ node }) =>
     listMasterNames(ctx).includes(node),
   )
-  const memberRollbacks: MemberRollback[] = []
-  const unknownVersionNodes: NodeName[] = []
-  const changedNames = changedMembers.map(({ node }) => node)
-  for (const memberWithRole of await sortMembersByRole(ctx, changedNames)) {
-    const { node, version: runningVersion } = memberWithRole
-    const { lines = [], switched, planned } = changedMembers.find(changedMember => changedMember.node === node) ?? {}
-    if (!switched) {
-      // If a later run has upgraded it, it needs the settings.
-      const isOnOldVersion = planned && (await hasOldVersion(ctx, memberWithRole, planned))
-      if (isOnOldVersion) memberRollbacks.push({ node, lines, programs: undefined, isDown: !isServing(memberWithRole) })
-      if (isOnOldVersion === undefined) unknownVersionNodes.push(node)
-      continue
-    }
-    const { home, isLink, from: oldRelease, to: newRelease, isFinished: isSwitchFinished } = switched
-    if (isSwitchFinished && runningVersion === oldRelease.version) continue
-    if (runningVersion !== undefined && runningVersion !== oldRelease.version && runningVersion !== newRelease.version)
-      throw refusedError(
-        `${node} runs ${runningVersion} now, not the ${newRelease.version} of run ${run}.`,
-        suggest`roll back the later upgrade first; see:  dcosctl run list`,
-      )
-    const unreadableReason = await findDataThatVersionCannotRead(ctx, node, oldRelease.version)
-    if (unreadableReason !== undefined)
-      throw refusedError(
-        `${oldRelease.version} can no longer read the data of ${node}: ${unreadableReason}.`,
-        suggest`stay on ${newRelease.version}; or set up a new ensemble with ${oldRelease.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
-      )
-    assertVersionReadsSettings(ctx, node, oldRelease.version)
-    const reverseSwitch = { home, isLink, from: newRelease, to: oldRelease }
-    await assertCanSwitch(ctx, node, reverseSwitch)
-    memberRollbacks.push({ node, lines, programs: reverseSwitch })
-  }
+  const { memberRollbacks, unknownVersionNodes } = await planMemberRollbacks(ctx, run, changedMembers)
   const isRunOpen = state.status.is === 'paused' || state.status.is === 'running'
   if (memberRollbacks.length === 0)
     throw refusedError(
@@ -118,30 +100,101 @@ async function planUpgradeRollback(ctx: ClusterContext, state: RunState): Promis
         ? suggest`end that run:  dcosctl run abandon --reason '…'`
         : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
-  const rollbackLimitNotes = memberRollbacks.flatMap(({ programs: reversal }) =>
-    reversal ? [`A rollback is possible ${describeRollbackLimit(reversal.to.version, reversal.from.version)}.`] : [],
-  )
-  const nodesToSwitch = memberRollbacks.flatMap(({ node, programs }) => (programs ? [node] : []))
+
+  const nodesToSwitch = memberRollbacks.filter(({ programs }) => programs).map(({ node }) => node)
   const notes = omitFalse<Note>(
     isRunOpen && `Run ${run} is abandoned first.`,
     changeNote('Only programs and settings go back. The data stays as it is now.'),
-    ...new Set(rollbackLimitNotes),
+    ...describeRollbackLimits(memberRollbacks),
     ...(await describeLeftOutTrials(ctx, nodesToSwitch)),
   )
+
   const { to } = upgradePlan.madeFrom
-  const untouched = listMasterNames(ctx).filter(
-    candidate => !changedMembers.some(({ node, switched }) => node === candidate && switched),
-  )
-  const ahead = (await sortMembersByRole(ctx, untouched)).flatMap(({ node, version }) => (version === to ? [node] : []))
+  const ahead = await listUpgradedByOtherRun(ctx, changedMembers, to)
   const warnings = omitFalse(
     unknownVersionNodes.length > 0 &&
       `The added settings stay on ${formatFullList(unknownVersionNodes)}, whose version can't be found out now. Roll back ${run} again later.`,
     ahead.length > 0 &&
       `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name. A member that has joined since has no old programs.`,
   )
+
   const rollbackNodes = memberRollbacks.map(({ node }) => node)
   const rollout = await getRepairOptions(ctx, rollbackNodes)
   return addMemberTimeEstimate(buildEnsembleRollbackPlan(memberRollbacks, { run, notes, warnings }, rollout), rollout)
+}
+
+/** Returns each member's way back, in the order of their restarts, and the members whose version can't be found out. */
+async function planMemberRollbacks(
+  ctx: ClusterContext,
+  run: string,
+  changedMembers: readonly ChangedMember[],
+): Promise<{ readonly memberRollbacks: readonly MemberRollback[]; readonly unknownVersionNodes: readonly NodeName[] }> {
+  const memberRollbacks: MemberRollback[] = []
+  const unknownVersionNodes: NodeName[] = []
+  const changedNames = changedMembers.map(({ node }) => node)
+
+  for (const member of await sortMembersByRole(ctx, changedNames)) {
+    const { node } = member
+    const { lines = [], switched, planned } = changedMembers.find(changedMember => changedMember.node === node) ?? {}
+    if (switched) {
+      const isBackAlready = switched.isFinished && member.version === switched.from.version
+      if (isBackAlready) continue
+      memberRollbacks.push({ node, lines, programs: await planReverseSwitch(ctx, run, member, switched) })
+      continue
+    }
+
+    // This run has only added settings here. If a later run has upgraded the member, it still needs them.
+    const isOnOldVersion = planned && (await hasOldVersion(ctx, member, planned))
+    if (isOnOldVersion === undefined) unknownVersionNodes.push(node)
+    else if (isOnOldVersion) memberRollbacks.push({ node, lines, programs: undefined, isDown: !isServing(member) })
+  }
+  return { memberRollbacks, unknownVersionNodes }
+}
+
+/** @throws DcosctlError REFUSED if the member runs a third version, or the old one could not start there any more */
+async function planReverseSwitch(
+  ctx: ClusterContext,
+  run: string,
+  { node, version: runningVersion }: MemberWithRole,
+  { home, isLink, from: oldRelease, to: newRelease }: ProgramSwitch,
+): Promise<ProgramSwitch> {
+  if (runningVersion !== undefined && runningVersion !== oldRelease.version && runningVersion !== newRelease.version)
+    throw refusedError(
+      `${node} runs ${runningVersion} now, not the ${newRelease.version} of run ${run}.`,
+      suggest`roll back the later upgrade first; see:  dcosctl run list`,
+    )
+
+  const unreadableReason = await findDataThatVersionCannotRead(ctx, node, oldRelease.version)
+  if (unreadableReason !== undefined)
+    throw refusedError(
+      `${oldRelease.version} can no longer read the data of ${node}: ${unreadableReason}.`,
+      suggest`stay on ${newRelease.version}; or set up a new ensemble with ${oldRelease.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
+    )
+  assertVersionReadsSettings(ctx, node, oldRelease.version)
+
+  const reverseSwitch = { home, isLink, from: newRelease, to: oldRelease }
+  await assertCanSwitch(ctx, node, reverseSwitch)
+  return reverseSwitch
+}
+
+function describeRollbackLimits(memberRollbacks: readonly MemberRollback[]): ReadonlySet<string> {
+  const reversals = memberRollbacks.map(({ programs }) => programs).filter(programs => programs !== undefined)
+  return new Set(
+    reversals.map(({ from, to }) => `A rollback is possible ${describeRollbackLimit(to.version, from.version)}.`),
+  )
+}
+
+/** Returns the members that run the new version although this run has not switched their programs. */
+async function listUpgradedByOtherRun(
+  ctx: ClusterContext,
+  changedMembers: readonly ChangedMember[],
+  newVersion: string,
+): Promise<readonly NodeName[]> {
+  const untouched = listMasterNames(ctx).filter(
+    candidate => !changedMembers.some(({ node, switched }) => node === candidate && switched),
+  )
+  const members = await sortMembersByRole(ctx, untouched)
+  return members.filter(({ version }) => version === newVersion).map(({ node }) => node)
 }
 
 /** Asks the member's disk if its server does not tell. Returns undefined if that fails too. */
@@ -151,11 +204,14 @@ async function hasOldVersion(
   { home, from: oldRelease }: ProgramSwitch,
 ): Promise<boolean | undefined> {
   if (runningVersion !== undefined) return runningVersion === oldRelease.version
+
   const variables = { home, version: oldRelease.version }
   const runOptions = { purpose: 'finding its version', runAs: 'root', variables, timeoutMs: 60_000 } as const
   const versionCheckPromise = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, runOptions))
   const { exit } = (await ignoreMissing(versionCheckPromise, isTransientOutage)) ?? {}
-  return exit === 0 || exit === 1 ? exit === 0 : undefined
+  if (exit === 0) return true
+  if (exit === 1) return false
+  return undefined
 }
 
 function assertVersionReadsSettings(ctx: ClusterContext, node: NodeName, version: string): void {
