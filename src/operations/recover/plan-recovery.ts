@@ -18,7 +18,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import { endNewerTasksRisk, matchAcceptances, type Risk, riskNote } from '../../plan/risks.ts'
-import { type Acceptance, isAccepted } from '../../plan/types.ts'
+import { type Acceptance, isAccepted, type NodeName } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { askAndAssessApplications } from '../restore/applications/ask-servers.ts'
 import { addApplicationNotes } from '../restore/applications/assess.ts'
@@ -35,6 +35,7 @@ import {
   buildDataSteps,
   chooseDataSources,
   chooseMasterFiles,
+  type DataSources,
   findUsersRisk,
   listMastersToInstall,
   listOwnMasters,
@@ -43,7 +44,13 @@ import {
 import type { LogsDescription, ZookeeperDescription } from './describe-data.ts'
 import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
 import { pinInstallScript } from './install-script.ts'
-import { judgeTasks, listLostAgentIds, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
+import {
+  judgeTasks,
+  listLostAgentIds,
+  refuseOtherCluster,
+  refuseUpgradedAgents,
+  type TaskVerdict,
+} from './judge-agents.ts'
 import { assessAddressChange } from './new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from './old-masters.ts'
 import { describeAgents, describeDataSources, describeMasters, describeUnknownAgents } from './preview.ts'
@@ -76,84 +83,49 @@ export async function planRecovery(
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
-  const { installation, masters: backedUpMasters } = await readBackedUpMasters(ctx, manifest, access)
-  const backup = {
-    ...(await readBackupData(ctx, manifest, access)),
-    name: manifest.backup,
-    startedAt: manifest.started,
-  }
-  const masters = await surveyMasters(ctx)
-  const addresses = ctx.file.masters.map(({ address }) => address)
-  const facts: RecoveryFacts = {
-    clusterId: cluster.id,
-    backup,
-    installation,
-    backedUpMasters,
-    masters,
-    addresses,
-    accepted,
-  }
+  const facts = await gatherFacts(ctx, manifest, access, accepted)
+  const { backup, installation, backedUpMasters, masters, addresses } = facts
   const lists = backup.zookeeper.data.memberLists
   const pastIps = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
-  const hasStaticList = installation.masterList !== undefined
+
   const dataSources = chooseDataSources(facts)
   const clusterMayWork = !dataSources.goesBack && hasUntouchedMajority(facts)
   if (clusterMayWork) await refuseWorkingCluster(ctx, manifest.backup, pastIps.length > 0)
 
-  const ownMasters = listOwnMasters(facts)
-  const foreignIdMasters = masters.filter(master => !ownMasters.includes(master))
-  const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
-  const laterRegistries = [
-    ...(backup.laterLogs ? [backup.laterLogs] : []),
-    ...ownMasters.flatMap(({ logs }) => (logs && 'data' in logs ? logs.data : [])),
-  ]
-  const ourAgentHosts = [...backupAgents, ...laterRegistries.flatMap(({ agents }) => agents)].flatMap(
-    ({ hostname }) => hostname ?? [],
-  )
-  const agents = await surveyAgents(ctx, [...ourAgentHosts, ...listRegisteredHosts(foreignIdMasters)])
-  refuseOtherCluster(foreignIdMasters, agents, new Set([...ourAgentHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
-  refuseUpgradedAgents(agents, installation.version)
+  const agents = await surveyAndCheckAgents(ctx, facts)
+  const hasStaticList = installation.masterList !== undefined
   const reached = agents.filter(({ installation }) => installation)
   const agentsWithMasterList = hasStaticList ? reached.map(({ node }) => node) : []
   const oldAddresses = [...pastIps, ...(await findAddressesOnAgents(ctx, agentsWithMasterList, pastIps))]
 
   const recoveredZk = dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
   const recoveredLogs = dataSources.logs.origin === 'survivors' ? dataSources.logs.data : backup.logs.data
-  const isOfSurvivor = dataSources.zookeeper.origin === 'survivors'
-  const survivorCount = ownMasters.filter(({ zookeeper }) => zookeeper && 'data' in zookeeper).length
-  const taskVerdict = judgeTasks(agents, {
-    zookeeper: recoveredZk,
-    isOfSurvivor,
-    isNewest: isOfSurvivor && survivorCount >= getQuorumSize(masters.length),
-    lostAgentIds: listLostAgentIds([backup.logs.data, ...laterRegistries], agents, manifest.started),
-    backupTaskIds: backup.tasks,
-    outOfService: dataSources.logs.origin === 'backup' ? recoveredLogs.outOfService : [],
-  })
-  const restoreFileActions = chooseMasterFiles(
-    facts,
-    dataSources,
-    await requireNewCertificates(ctx, backedUpMasters, [...pastIps, ...replaced]),
-  )
+  const taskVerdict = judgeRecoveredTasks(facts, dataSources, agents, { zookeeper: recoveredZk, logs: recoveredLogs })
+
+  const recertifiedNodes = await requireNewCertificates(ctx, backedUpMasters, [...pastIps, ...replaced])
+  const restoreFileActions = chooseMasterFiles(facts, dataSources, recertifiedNodes)
   const newMasterList = hasStaticList && pastIps.length > 0 ? addresses : undefined
-  const installScript =
-    newMasterList || listMastersToInstall(masters, installation).length > 0
-      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, newMasterList)
-      : undefined
-  const { version, resolvers } = installation
-  const packagesDigest = installScript?.packages ?? installation.packages
-  const nodesToInstall = listMastersToInstall(masters, { version, packages: packagesDigest })
+  const { packages, nodesToInstall, installActions } = await planInstalls(ctx, manifest, facts, {
+    scriptUrl,
+    newMasterList,
+  })
+
   const unreachableAgentIds = recoveredLogs.registry?.unreachable.map(({ id }) => id) ?? []
   const ipChange = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableAgentIds)
   const needsNewList = hasStaticList && oldAddresses.length > 0
+
+  const ownMasters = listOwnMasters(facts)
   const keepsIam = clusterMayWork && (await isIamAnswering(ctx, ownMasters))
-  const dataLossRisks = [...dataSources.risks, ...(keepsIam || dataSources.goesBack ? [] : findUsersRisk(facts))]
-  // This also counts for agents that the plan can't know of.
+  const dataLossRisks = listDataLossRisks(facts, dataSources, keepsIam)
+  // The acceptance of ending tasks also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
   const clusterIdFindings = listOtherClusterIds(masters, agents, cluster.id)
   const acceptances = [
     ...requireAccepted(listIdentityRisks(clusterIdFindings.masters, cluster.id), accepted),
     ...matchAcceptances([unknownAgentsRisk], accepted),
   ]
+
+  const { version } = installation
   const atRisk = await assessVolumesOfAgents(ctx, agents, recoveredZk, recoveredLogs, version)
   const volumes = decideVolumes(atRisk, applicationChoices?.keepVolumes)
   // The survivors' ZooKeeper takes no application back in time.
@@ -189,25 +161,17 @@ export async function planRecovery(
     ],
     accepted: [...acceptances, ...(appAssessment?.accepted ?? [])],
     version,
-    packages: packagesDigest,
+    packages,
     holds: masters.map(({ node, status }) => ({ type: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
     restoreFileActions,
-    installActions: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installActions'] => {
-      if (!installScript || !nodesToInstall.includes(node)) return []
-      const { url, sha256 } = installScript
-      return [
-        { type: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true },
-      ]
-    }),
+    installActions,
     ...buildDataSteps(facts, dataSources, keepsIam, appAssessment?.edits),
     formerAddresses: oldAddresses,
     masterLists: needsNewList ? reached.map(({ node, address }) => ({ type: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
     idResets: acceptsOtherId ? reached.map(({ node, address }) => ({ type: 'reset-cluster-id', node, address })) : [],
-    agents: agents.flatMap(({ node: agentName, address: agentAddress, mesos }) =>
-      'id' in mesos && mesos.id !== undefined ? [{ node: agentName, address: agentAddress, id: mesos.id }] : [],
-    ),
+    agents: listAgentsWithId(agents),
     mayEndTasks,
     volumes,
     marathonCheck: {
@@ -217,12 +181,132 @@ export async function planRecovery(
     },
     timeouts: getGateTimeouts(ctx.file),
   })
+
   const noted = addVolumeNotes(appAssessment ? addApplicationNotes(plan, appAssessment) : plan, volumes)
   // The ZooKeeper of a new installation knows none of the volumes.
   return withBackupFirst(ctx, noted, {
     keepVolumes: applicationChoices?.keepVolumes && ownMasters.length > 0,
     accepted,
   })
+}
+
+/** Reads the backup, and then looks at the masters. */
+async function gatherFacts(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  access: BackupAccess,
+  accepted: readonly Acceptance[],
+) {
+  const { installation, masters: backedUpMasters } = await readBackedUpMasters(ctx, manifest, access)
+  const backupData = await readBackupData(ctx, manifest, access)
+  const masters = await surveyMasters(ctx)
+  return {
+    clusterId: ctx.file.cluster.id,
+    backup: { ...backupData, name: manifest.backup, startedAt: manifest.started },
+    installation,
+    backedUpMasters,
+    masters,
+    addresses: ctx.file.masters.map(({ address }) => address),
+    accepted,
+  } satisfies RecoveryFacts
+}
+
+/** Returns Mesos's registries that may be newer than the backup's: a later backup's, and the survivors'. */
+function listLaterRegistries(facts: RecoveryFacts) {
+  const { laterLogs } = facts.backup
+  const ofSurvivors = listOwnMasters(facts).flatMap(({ logs }) => (logs && 'data' in logs ? logs.data : []))
+  return laterLogs ? [laterLogs, ...ofSurvivors] : ofSurvivors
+}
+
+/**
+ * Asks every agent that a registry or the cluster file names.
+ * @throws DcosctlError REFUSED if the masters belong to another cluster, or agents are newer than the backup
+ */
+async function surveyAndCheckAgents(ctx: ClusterContext, facts: RecoveryFacts): Promise<readonly SurveyedAgent[]> {
+  const { backup, installation, masters, clusterId } = facts
+  const ownMasters = listOwnMasters(facts)
+  const foreignIdMasters = masters.filter(master => !ownMasters.includes(master))
+  const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
+  const laterAgents = listLaterRegistries(facts).flatMap(({ agents }) => agents)
+  const ourAgentHosts = [...backupAgents, ...laterAgents].flatMap(({ hostname }) => hostname ?? [])
+
+  const agents = await surveyAgents(ctx, [...ourAgentHosts, ...listRegisteredHosts(foreignIdMasters)])
+  refuseOtherCluster(foreignIdMasters, agents, new Set([...ourAgentHosts, ...Object.keys(ctx.file.nodes)]), clusterId)
+  refuseUpgradedAgents(agents, installation.version)
+  return agents
+}
+
+/** Judges which of the agents' tasks the recovered data still knows. */
+function judgeRecoveredTasks(
+  facts: RecoveryFacts,
+  dataSources: DataSources,
+  agents: readonly SurveyedAgent[],
+  recovered: { readonly zookeeper: ZookeeperDescription; readonly logs: LogsDescription },
+): TaskVerdict {
+  const { backup, masters } = facts
+  const isOfSurvivor = dataSources.zookeeper.origin === 'survivors'
+  const survivorCount = listOwnMasters(facts).filter(({ zookeeper }) => zookeeper && 'data' in zookeeper).length
+  return judgeTasks(agents, {
+    zookeeper: recovered.zookeeper,
+    isOfSurvivor,
+    isNewest: isOfSurvivor && survivorCount >= getQuorumSize(masters.length),
+    lostAgentIds: listLostAgentIds([backup.logs.data, ...listLaterRegistries(facts)], agents, backup.startedAt),
+    backupTaskIds: backup.tasks,
+    outOfService: dataSources.logs.origin === 'backup' ? recovered.logs.outOfService : [],
+  })
+}
+
+interface PlannedInstalls extends Pick<RecoveryOptions, 'packages' | 'installActions'> {
+  readonly nodesToInstall: readonly NodeName[]
+}
+
+/** Finds the masters that need DC/OS installed. The install script is fetched only for them, or for a new master list. */
+async function planInstalls(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  { masters, installation }: RecoveryFacts,
+  {
+    scriptUrl,
+    newMasterList,
+  }: { readonly scriptUrl: string | undefined; readonly newMasterList: readonly string[] | undefined },
+): Promise<PlannedInstalls> {
+  const needsScript = newMasterList !== undefined || listMastersToInstall(masters, installation).length > 0
+  if (!needsScript) return { packages: installation.packages, nodesToInstall: [], installActions: [] }
+
+  const installScript = await pinInstallScript(ctx, manifest, installation, scriptUrl, newMasterList)
+  const { url, sha256 } = installScript
+  const { version, resolvers } = installation
+  // The script may bring other packages than the backup's, so the masters are compared again.
+  const packages = installScript.packages ?? installation.packages
+  const nodesToInstall = listMastersToInstall(masters, { version, packages })
+
+  const installActions: RecoveryOptions['installActions'] = ctx.file.masters
+    .filter(({ name }) => nodesToInstall.includes(name))
+    .map(({ name: node, address }) => ({
+      type: 'install-node',
+      node,
+      address,
+      role: 'master',
+      version,
+      url,
+      sha256,
+      resolvers,
+      inRecovery: true,
+    }))
+  return { packages, nodesToInstall, installActions }
+}
+
+/** Newer users are a risk of their own only if the IAM database is replaced while the survivors' other data stays. */
+function listDataLossRisks(facts: RecoveryFacts, dataSources: DataSources, keepsIam: boolean): readonly Risk[] {
+  if (keepsIam || dataSources.goesBack) return dataSources.risks
+  return [...dataSources.risks, ...findUsersRisk(facts)]
+}
+
+function listAgentsWithId(agents: readonly SurveyedAgent[]): RecoveryOptions['agents'] {
+  const agentsWithId: RecoveryOptions['agents'][number][] = []
+  for (const { node, address, mesos } of agents)
+    if ('id' in mesos && mesos.id !== undefined) agentsWithId.push({ node, address, id: mesos.id })
+  return agentsWithId
 }
 
 async function assessVolumesOfAgents(
@@ -237,6 +321,7 @@ async function assessVolumesOfAgents(
     id: registry?.agents.find(({ hostname }) => hostname === address)?.id,
   }))
   const seen = await askAgentsForVolumes(ctx, [{ agents: asked, unreachable: registry?.unreachable ?? [] }])
+
   const savedAt = new Date(writtenAt * 1000).toISOString()
   const atRisk = findVolumesAtRisk(seen, [], { znodes, path: '/', how: 'mirror', savedAt })
   const keepObstacle = isOlderMesosVersion(dcosVersion, '2.0') ? 'old-mesos' : undefined
@@ -281,6 +366,7 @@ async function refuseWorkingCluster(ctx: ClusterContext, backupName: string, has
     )
   })
   if (mesosLeaderName === undefined) return
+
   if (hasMasterMoved)
     throw refusedError(
       `${mesosLeaderName} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
