@@ -30,20 +30,28 @@ const row: ApplicationRow = {
 }
 
 const longCounters = 'idgen-long/*'
+/** The number of ids that a counter skips if the last id in use is known, and if it is not. */
 const idsPastLive = 1000
 const idsPastUnknown = 1_000_000
-/** From here on, BookKeeper goes over to a new counter by itself. */
+/** A counter's highest value. There, BookKeeper goes over to a new counter by itself. */
 const maxCounter = 2 ** 31 - 1
 
+/** Only the lower 32 bits of a ledger's id come from the counter. */
 const findNextUnusedId = (znodes: ApplicationZnodes): number =>
   listItemPaths(row, znodes).reduce((next, ledger) => Math.max(next, Number(toLedgerId(ledger) % 2n ** 32n) + 1), 0)
 
-/** Here the root itself counts (FlatLedgerManagerFactory). Its number is not read, so the ledgers stand in for it. */
+/**
+ * In the flat layout, the root znode is the counter (FlatLedgerManagerFactory). Its value is not read, so the highest
+ * ledger id stands in for it.
+ */
 function advanceFlatLedgerIds(installation: RestoredInstallation): ApplicationFindings {
   const { root, backup, live, mode, covers } = installation
   const [backupNext, liveNext] = [findNextUnusedId(backup), findNextUnusedId(live)]
-  if (!covers('') || (mode === 'whole' ? root === '/' : isLiveKnown(row, installation) && liveNext >= backupNext))
-    return {}
+  if (!covers('')) return {}
+  if (mode === 'whole' && root === '/') return {}
+  // Only a whole restore can take a counter back, so any other leaves one alone that is far enough.
+  if (mode !== 'whole' && isLiveKnown(row, installation) && liveNext >= backupNext) return {}
+
   const counter = Math.min(maxCounter, Math.max(backupNext, liveNext) + idsPastUnknown)
   return {
     edits: { set: [{ path: root, data: '', counter }] },
@@ -57,15 +65,18 @@ function advanceFlatLedgerIds(installation: RestoredInstallation): ApplicationFi
 function advanceLedgerIds(installation: RestoredInstallation): ApplicationFindings {
   const { root, backup, live, mode, covers } = installation
   if (backup.get('LAYOUT')?.text?.includes('Flat')) return advanceFlatLedgerIds(installation)
-  const path =
-    [backup, live]
-      .flatMap(znodes => listMatchingPaths(znodes, longCounters))
-      .sort()
-      .at(-1) ?? 'idgen'
-  const [backupNext = 0, liveNext] = [backup, live].map(znodes => znodes.get(path)?.counter)
+
+  const path = findCounterPath(installation)
+  if (!covers(path) || !backup.has('LAYOUT')) return {}
+
+  const backupNext = backup.get(path)?.counter ?? 0
+  const liveNext = live.get(path)?.counter
+  // A live counter that is behind the backup's has been lost and created again, so it does not tell the last id.
   const isKnown = isLiveKnown(row, installation) && (liveNext ?? 0) >= backupNext
-  // Only a whole restore can take a counter back.
-  if (!covers(path) || !backup.has('LAYOUT') || (isKnown && (mode !== 'whole' || !liveNext))) return {}
+  // Only a whole restore can take a counter back, and only one that has been used.
+  if (isKnown && mode !== 'whole') return {}
+  if (isKnown && !liveNext) return {}
+
   const usedNext = Math.max(findNextUnusedId(live), backupNext, liveNext ?? 0)
   const counter = Math.min(maxCounter, usedNext + (isKnown ? idsPastLive : idsPastUnknown))
   const past = isKnown ? `past the live ${liveNext}` : `a margin of ${idsPastUnknown}, since the last one is unknown`
@@ -73,6 +84,12 @@ function advanceLedgerIds(installation: RestoredInstallation): ApplicationFindin
     edits: { set: [{ path: joinZnodePath(root, path), data: '', counter }] },
     notes: [`BookKeeper at ${root}: the next ledger id moves from the backup's ${backupNext} to ${counter}, ${past}.`],
   }
+}
+
+/** Returns the counter in use: the newest of the long ones, or else `idgen`. */
+function findCounterPath({ backup, live }: RestoredInstallation): string {
+  const longCounterPaths = [...listMatchingPaths(backup, longCounters), ...listMatchingPaths(live, longCounters)]
+  return longCounterPaths.sort().at(-1) ?? 'idgen'
 }
 
 /** A bookie starts only with the cookie that fits its disks (LegacyCookieValidation). */

@@ -137,88 +137,113 @@ export class SubtreeComparer {
     return hasAclOrigin(wanted, stat) && this.#confirmedAcls.has(JSON.stringify(wanted.acl)) ? wanted.acl : undefined
   }
 
-  see({ path, data, acl, stat }: WalkedZnode): void {
+  /** Compares one live znode with the backup. */
+  see(live: WalkedZnode): void {
+    const { path, data, stat } = live
     if (!this.wants(path)) return
+
     this.#liveZnodeCount++
     const ephemeralOwner = readEphemeralOwner(stat)
-    if (ephemeralOwner !== 0n) this.#sessionByPath.set(path, ephemeralOwner)
-    const wanted = this.#subtree.znodes.get(path)
-    const liveState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
+    const isEphemeral = ephemeralOwner !== 0n
+    if (isEphemeral) this.#sessionByPath.set(path, ephemeralOwner)
     if (isTokenOfOtherLock(path, data)) this.#otherLockPaths.add(getParentZnodePath(path))
+
+    const wanted = this.#subtree.znodes.get(path)
     if (!wanted) {
-      // A quota is the server's setting, so only a mirror that names it deletes it.
-      if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
-      if (this.#subtree.withoutTtl?.leftOut.has(path)) this.#existingLeases.push(path)
-      else if (!this.#subtree.ephemerals.has(path))
-        this.#extraZnodes.push({
-          path,
-          ...liveState,
-          czxid: readCzxid(stat),
-          mzxid: readMzxid(stat),
-          isEphemeral: ephemeralOwner !== 0n,
-        })
+      this.#seeExtraZnode(live, isEphemeral)
       return
     }
+
     this.#liveCreatedCountByPath.set(path, readCreatedChildCount(stat))
-    if (ephemeralOwner !== 0n) {
-      this.#blockingEphemerals.push(path)
+    if (isEphemeral) this.#blockingEphemerals.push(path)
+    else this.#compareZnode(live, wanted)
+  }
+
+  /** Notes a live znode that the restore does not write, and that a mirror may therefore remove. */
+  #seeExtraZnode({ path, data, stat }: WalkedZnode, isEphemeral: boolean): void {
+    // A quota is the server's setting, so only a mirror that names it deletes it.
+    if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
+    if (this.#subtree.withoutTtl?.leftOut.has(path)) {
+      this.#existingLeases.push(path)
       return
     }
-    const hasSameData =
-      isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, readDesiredData(wanted.data))
-    const hasSameAcl = isSameAcl(acl, wanted.acl)
-    const hasTemporaryAcl = !hasSameAcl && isAclOfUnfinishedRestore(acl)
-    if (hasSameAcl && hasAclOrigin(wanted, stat)) this.#confirmedAcls.add(JSON.stringify(wanted.acl))
+    if (this.#subtree.ephemerals.has(path)) return
 
-    const keepsLiveZnode = this.#rule.mode === 'merge' || wanted.isOnlyParent
-    if (hasTemporaryAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!hasSameAcl && !keepsLiveZnode) {
-      if (!hasMaskedAclPasswordDigest(acl)) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-      else if (!hasAclOrigin(wanted, stat)) this.#maskedAclPaths.push(path)
+    this.#extraZnodes.push({
+      path,
+      version: readDataVersion(stat),
+      bytesBefore: data?.length ?? 0,
+      czxid: readCzxid(stat),
+      mzxid: readMzxid(stat),
+      isEphemeral,
+    })
+  }
+
+  #compareZnode(live: WalkedZnode, wanted: DesiredZnode): void {
+    const keepsLiveZnode = this.#rule.mode === 'merge' || wanted.isOnlyParent === true
+    const keepsOtherData = this.#compareData(live, wanted, keepsLiveZnode)
+    const keepsOtherAcl = this.#compareAcl(live, wanted, keepsLiveZnode)
+
+    if (wanted.isOnlyParent) return
+    if (keepsOtherData || keepsOtherAcl) this.#differingPaths.push(live.path)
+  }
+
+  /** Lists the write that the znode's data needs. Returns true if the data differs, and is kept on purpose. */
+  #compareData({ path, data, stat }: WalkedZnode, wanted: DesiredZnode, keepsLiveZnode: boolean): boolean {
+    // The server keeps a quota's statistics up to date by itself.
+    if (isQuotaStatsPath(path, this.#subtree.chroot)) return false
+    if (isSameZnodeData(data, readDesiredData(wanted.data))) return false
+
+    const mayOverwrite = !keepsLiveZnode || wanted.isEdited
+    if (!mayOverwrite) return true
+
+    this.#sets.push({ znode: wanted, version: readDataVersion(stat), bytesBefore: data?.length ?? 0 })
+    this.#newestOverwrittenZxid = maxZxid(this.#newestOverwrittenZxid, readMzxid(stat))
+    return false
+  }
+
+  /** Lists the write that the znode's ACL needs. Returns true if the ACL differs, and is kept on purpose. */
+  #compareAcl({ path, acl, stat }: WalkedZnode, wanted: DesiredZnode, keepsLiveZnode: boolean): boolean {
+    if (isSameAcl(acl, wanted.acl)) {
+      if (hasAclOrigin(wanted, stat)) this.#confirmedAcls.add(JSON.stringify(wanted.acl))
+      return false
     }
-    if (!hasSameAcl && !hasTemporaryAcl && !keepsLiveZnode && readAclVersion(stat) > 0) this.#replacesChangedAcl = true
 
-    if (!hasSameData && (!keepsLiveZnode || wanted.isEdited)) {
-      this.#sets.push({ znode: wanted, ...liveState })
-      this.#newestOverwrittenZxid = maxZxid(this.#newestOverwrittenZxid, readMzxid(stat))
+    // The temporary ACL of an interrupted restore is replaced in every mode.
+    const version = readAclVersion(stat)
+    if (isAclOfUnfinishedRestore(acl)) {
+      this.#acls.push({ path, acl: wanted.acl, version })
+      return false
     }
+    if (keepsLiveZnode) return true
 
-    const staysDifferent = (!hasSameData && !wanted.isEdited) || (!hasSameAcl && !hasTemporaryAcl)
-    if (staysDifferent && keepsLiveZnode && !wanted.isOnlyParent) this.#differingPaths.push(path)
+    if (version > 0) this.#replacesChangedAcl = true
+    // A masked ACL can't be compared. Only its origin can show that it is still the backup's.
+    if (!hasMaskedAclPasswordDigest(acl)) this.#acls.push({ path, acl: wanted.acl, version })
+    else if (!hasAclOrigin(wanted, stat)) this.#maskedAclPaths.push(path)
+    return false
   }
 
   /** Returns the diff. `unreadablePaths` lists the paths that the walk could not read. */
   result(unreadablePaths: readonly ByteString[], allAncestors: readonly AncestorZnodeState[]): SubtreeDiff {
     const unreadablePathSet = new Set(unreadablePaths)
     const blockedRoots = new Set([...unreadablePathSet, ...this.#blockingEphemerals])
-    const missingZnodes = [...this.#subtree.znodes.values()]
-      .filter(({ path }) => !this.#liveCreatedCountByPath.has(path) && !isUnder(blockedRoots, path, this.#subtree.root))
-      .sort((a, b) => (a.path < b.path ? -1 : 1))
-    const newZnodes = [...allAncestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
-    const made = new Map<ByteString, number>()
-    for (const { path } of newZnodes) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
-    const counterGaps: CounterGap[] = []
-    for (const { path, createdCount: childrenEverMade } of this.#subtree.znodes.values()) {
-      if (isUnder(blockedRoots, path, this.#subtree.root)) continue
-      const counterGapSize = childrenEverMade - (this.#liveCreatedCountByPath.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(counterGapSize) && counterGapSize > 0) counterGaps.push({ path, size: counterGapSize })
-    }
+    const newZnodes = this.#listNewZnodes(blockedRoots, allAncestors)
+
+    const newChildCounts = countChildren(newZnodes)
+    const counterGaps = this.#listCounterGaps(blockedRoots, newChildCounts)
     const { counters, skippedCounters } = planCounters(counterGaps, this.#subtree, this.#rule.skipCountersAbove)
+
     const counterPaths = new Set(counters.map(({ path }) => path))
-    const znodeCreations = newZnodes.map(znode => ({
-      znode,
-      needsTemporaryAcl: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
-    }))
-    const lateAcls = znodeCreations.filter(({ needsTemporaryAcl }) => needsTemporaryAcl)
-    const waiting = allAncestors.flatMap(({ znode: { path, acl }, is: state }) =>
-      typeof state === 'object' ? [{ path, acl, version: state.temporaryAclVersion }] : [],
-    )
-    const acls = [...this.#acls, ...waiting, ...lateAcls.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
-    acls.sort((a, b) => (a.path < b.path ? 1 : -1))
+    const znodeCreations = newZnodes.map(znode => {
+      const getsChildren = newChildCounts.has(znode.path) || counterPaths.has(znode.path)
+      return { znode, needsTemporaryAcl: getsChildren && !canAnyoneChangeChildren(znode.acl) }
+    })
+
     return {
       creates: znodeCreations,
       sets: this.#sets,
-      acls,
+      acls: this.#listAclChanges(znodeCreations, allAncestors),
       counters,
       skippedCounters,
       ...this.#removals(),
@@ -229,15 +254,52 @@ export class SubtreeComparer {
     }
   }
 
+  /** Returns the znodes to create, parents first. */
+  #listNewZnodes(blockedRoots: ReadonlySet<ByteString>, ancestors: readonly AncestorZnodeState[]): DesiredZnode[] {
+    const missingAncestors = ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode)
+    const missingZnodes = [...this.#subtree.znodes.values()]
+      .filter(({ path }) => !this.#liveCreatedCountByPath.has(path) && !isUnder(blockedRoots, path, this.#subtree.root))
+      .sort((a, b) => (a.path < b.path ? -1 : 1))
+    return [...missingAncestors, ...missingZnodes]
+  }
+
+  /** Returns the sequence counters that stay behind the backup's, although each new child raises its parent's by one. */
+  #listCounterGaps(
+    blockedRoots: ReadonlySet<ByteString>,
+    newChildCounts: ReadonlyMap<ByteString, number>,
+  ): CounterGap[] {
+    const counterGaps: CounterGap[] = []
+    for (const { path, createdCount } of this.#subtree.znodes.values()) {
+      if (isUnder(blockedRoots, path, this.#subtree.root)) continue
+      const size = createdCount - (this.#liveCreatedCountByPath.get(path) ?? 0) - (newChildCounts.get(path) ?? 0)
+      if (Number.isSafeInteger(size) && size > 0) counterGaps.push({ path, size })
+    }
+    return counterGaps
+  }
+
+  /** Returns the ACLs that differ, and those that replace a temporary one, children first. */
+  #listAclChanges(creations: SubtreeDiff['creates'], ancestors: readonly AncestorZnodeState[]): SubtreeDiff['acls'] {
+    const acls = [...this.#acls]
+    for (const { znode, is } of ancestors)
+      if (typeof is === 'object') acls.push({ path: znode.path, acl: znode.acl, version: is.temporaryAclVersion })
+    for (const { znode, needsTemporaryAcl } of creations)
+      if (needsTemporaryAcl) acls.push({ path: znode.path, acl: znode.acl, version: 0 })
+    return acls.sort((a, b) => (a.path < b.path ? 1 : -1))
+  }
+
   /** Leaves out the live znodes that this mode would keep, with all below them, whatever they hold. */
   #selectConcerned(paths: readonly ByteString[]): readonly ByteString[] {
     const { mode } = this.#rule
     if (mode === 'mirror' || paths.length === 0) return paths
+
     const { znodes } = this.#subtree
     const parents = new Set(znodes.keys().map(getParentZnodePath))
     return paths.filter(path => {
       const wanted = znodes.get(path)
-      return wanted && (mode === 'overwrite' || wanted.isEdited || wanted.createdCount > 0 || parents.has(path))
+      if (!wanted) return false
+      if (mode === 'overwrite' || wanted.isEdited) return true
+      // A merge may still have to raise the znode's counter, or to create a child.
+      return wanted.createdCount > 0 || parents.has(path)
     })
   }
 
@@ -251,15 +313,8 @@ export class SubtreeComparer {
         newestReplacedZxid: this.#newestOverwrittenZxid,
         kept: { differing, extraCount: liveOnlyZnodes.length, later: [], ephemeralCount: 0 },
       }
-    const wasCreatedAfterPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
-    const keptPaths = new Set<ByteString>()
-    const keepWithParents = (kept: ByteString) => {
-      for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
-    }
-    for (const znode of liveOnlyZnodes) if (znode.isEphemeral || wasCreatedAfterPlan(znode)) keepWithParents(znode.path)
-    for (const path of [...this.#otherLockPaths, ...this.#existingLeases]) keepWithParents(path)
-    // Ephemeral znodes of the backup stay if they exist, and so do their parents.
-    for (const ephemPath of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemPath)) keepWithParents(ephemPath)
+
+    const keptPaths = this.#findPathsThatMirrorKeeps(liveOnlyZnodes)
     const znodesToRemove = liveOnlyZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
       removes: znodesToRemove.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
@@ -268,13 +323,42 @@ export class SubtreeComparer {
       kept: {
         differing,
         extraCount: liveOnlyZnodes.length - znodesToRemove.length,
-        later: liveOnlyZnodes.filter(wasCreatedAfterPlan).map(({ path }) => path),
+        later: liveOnlyZnodes.filter(znode => this.#wasCreatedAfterPlan(znode)).map(({ path }) => path),
         ephemeralCount: liveOnlyZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }
+
+  /** A znode with children can't be removed, so each kept znode keeps its parents. */
+  #findPathsThatMirrorKeeps(liveOnlyZnodes: readonly ExtraZnode[]): ReadonlySet<ByteString> {
+    const keptPaths = new Set<ByteString>()
+    const keepWithParents = (kept: ByteString) => {
+      for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
+    }
+
+    for (const znode of liveOnlyZnodes)
+      if (znode.isEphemeral || this.#wasCreatedAfterPlan(znode)) keepWithParents(znode.path)
+    for (const path of [...this.#otherLockPaths, ...this.#existingLeases]) keepWithParents(path)
+    // Ephemeral znodes of the backup stay if they exist.
+    for (const ephemPath of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemPath)) keepWithParents(ephemPath)
+    return keptPaths
+  }
+
+  #wasCreatedAfterPlan({ czxid, isEphemeral }: ExtraZnode): boolean {
+    return !isEphemeral && czxid > this.#rule.removesUpTo
+  }
 }
 
+function countChildren(znodes: readonly DesiredZnode[]): ReadonlyMap<ByteString, number> {
+  const countByParent = new Map<ByteString, number>()
+  for (const { path } of znodes) {
+    const parent = getParentZnodePath(path)
+    countByParent.set(parent, (countByParent.get(parent) ?? 0) + 1)
+  }
+  return countByParent
+}
+
+/** Returns true if the live znode is the very one that was backed up, and nobody has set its ACL since. */
 const hasAclOrigin = ({ aclOrigin }: DesiredZnode, stat: Buffer): boolean =>
   aclOrigin !== undefined && aclOrigin === toAclOrigin(readCzxid(stat), readCtime(stat), readAclVersion(stat))
 

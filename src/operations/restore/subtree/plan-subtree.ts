@@ -20,6 +20,7 @@ import {
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
 import { findPathWithoutChroot } from '../../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
@@ -29,20 +30,22 @@ import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '.
 import { suggestUndelete } from '../../../plan/facts/undelete.ts'
 import { defaultMaxBufferBytes } from '../../../plan/facts/zookeeper-server.ts'
 import type { Note } from '../../../plan/notes.ts'
-import type { NodeName } from '../../../plan/types.ts'
+import type { Acceptance, NodeName } from '../../../plan/types.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
 import { getBackupChroot } from '../../../store/restorable.ts'
+import type { ApplicationOptions } from '../applications/application.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
-import { addApplicationNotes, type ZookeeperRestoreFacts } from '../applications/assess.ts'
+import { type ApplicationsAssessment, addApplicationNotes, type ZookeeperRestoreFacts } from '../applications/assess.ts'
 import { dcosInstallations, warnOfDcosServices } from '../applications/index.ts'
 import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
-import { assessSchedulers } from '../schedulers/assess-path.ts'
+import { assessSchedulers, type SchedulerAssessment } from '../schedulers/assess-path.ts'
 import { describeAppRestore, planAppSelection, selectApp } from '../schedulers/select-app.ts'
 import { isStateJustBeforeDeletion } from '../undelete/search-logs.ts'
 import { addVolumeNotes } from '../volumes/decide.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
+import type { SubtreeDiff } from './compare.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
 import {
   describeExceededQuotas,
@@ -56,7 +59,7 @@ import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 /** Where the znodes of a restore by path come from. */
 interface SubtreeOrigin extends Pick<SubtreeRestore, 'source' | 'at' | 'deletion'> {
-  /** Names it at the beginning of a sentence. */
+  /** The origin's name, as it stands at the beginning of a sentence. */
   readonly name: string
   readonly manifest?: Manifest
   readonly stateTimeMs: number
@@ -97,6 +100,7 @@ export async function planSubtreeRestore(
   parseSubtreePaths(ctx, options, getBackupChroot(manifest))
   const { source, object } = await findZookeeperObject(ctx, manifest, options)
   const at = await resolveTargetZxid(ctx, source, object, options)
+
   const { content } = object
   const isOwnCluster = options.otherCluster === undefined
   const stateZxid = isOwnCluster && content.kind === 'zookeeper-files' ? BigInt(at ?? content.exactAt) : undefined
@@ -126,17 +130,9 @@ export async function planSubtreeRestoreFrom(
   options: RestoreOptions,
   origin: SubtreeOrigin,
 ): Promise<DcosPlan> {
-  const { how, accepted } = options
-  const { manifest, source, deletion, at: zxid } = origin
+  const { manifest } = origin
   const service = options.scope.kind === 'path' ? options.scope.service : undefined
-  const chroot = getChroot(ctx.file)
-  const { path: fromPath, into: to } = parseSubtreePaths(ctx, options, manifest && getBackupChroot(manifest))
-  const baseAction = {
-    source,
-    ...(deletion && { deletion }),
-    ...({ at: zxid, path: fromPath, into: to, how, removesUpTo: '0x0' } as const),
-    ...(options.skipCountersAbove !== undefined && { skipCountersAbove: options.skipCountersAbove }),
-  }
+  const baseAction = buildBaseAction(ctx, options, origin)
   const appOptions = await loadApplicationOptions(
     ctx,
     new Date(origin.stateTimeMs).toISOString(),
@@ -144,57 +140,32 @@ export async function planSubtreeRestoreFrom(
   )
 
   const whole = new SubtreePlanComparer(baseAction)
-  const {
-    wanted: all,
-    of,
-    login,
-  } = await readBackedUpSubtree(ctx, baseAction, whole.seeBackedUpZnode).catch((error: unknown) => {
-    if (!(error instanceof StateNotInBackupError)) throw error
-    throw refusedError(
-      `${origin.name} doesn't have this state: ${errorMessage(error)}.`,
-      suggest`look at another one:  dcosctl backup list`,
-    )
-  })
-  if (all.znodes.size === 0 && all.withoutTtl) throw onlyTtlZnodesError(fromPath)
-  if (all.znodes.size === 0) throw nothingToRestoreError(origin, fromPath, of, all.ephemerals.size)
+  const { wanted: all, of, login } = await readSubtreeOrRefuse(ctx, origin, baseAction, whole)
 
+  // A service that begins with a slash is one app, of which only its part of Marathon's state is restored.
   const selection = service?.startsWith('/') ? await planAppSelection(ctx, all, service) : undefined
   const app = selection?.app
   const wanted = app ? await selectApp(ctx, all, app) : all
   const comparer = app ? new SubtreePlanComparer(baseAction).seeDesiredSubtree(wanted) : whole
-  // Counts would miss a lost change of data. Later connections avoid a member that disagrees.
+
+  // The members are compared first, so that later connections avoid one that disagrees. Counts of znodes alone would
+  // miss a lost change of data.
   const [oldestZookeeperVersion, memberComparison] = await Promise.all([
     findOldestZookeeperVersion(ctx),
     compareMembersAtPath(ctx, listMasterNames(ctx), { root: wanted.root, znodeCount: wanted.znodes.size }, login),
   ])
-  const dcosFacts = isEnsemble(ctx)
-    ? undefined
-    : {
-        builtIns: dcosInstallations,
-        masterAddresses: ctx.file.masters.map(({ address }) => address),
-        warnings: warnOfDcosServices(wanted.root),
-      }
+
+  const dcosFacts = getDcosFacts(ctx, wanted.root)
   const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
-  const assessWith = (facts: ZookeeperRestoreFacts, bringsBackAll: boolean) =>
-    askAndAssessApplications(
-      ctx,
-      { ...facts, bringsBackAll: bringsBackAll && fromPath === to },
-      { ...appOptions, knowsAgents: dcosFacts !== undefined, knowsTasks: dcosFacts !== undefined },
-      options.acceptedRisks ?? [],
-    )
-  // The members' logs are read only if an application's rules refuse the merge without them.
+  const isDcos = dcosFacts !== undefined
   const assess = (facts: ZookeeperRestoreFacts) =>
-    assessWith(facts, origin.bringsBackAll ?? false).catch(async (error: unknown) => {
-      if (!(error instanceof DcosctlError) || how !== 'merge' || origin.stateZxid === undefined) throw error
-      if (await isStateJustBeforeDeletion(ctx, wanted.root, origin.stateZxid)) return assessWith(facts, true)
-      throw offerUndelete(ctx, fromPath, error)
+    assessApplicationsAtPath(ctx, facts, {
+      origin,
+      action: baseAction,
+      root: wanted.root,
+      appOptions: { ...appOptions, knowsAgents: isDcos, knowsTasks: isDcos },
+      acceptedRisks: options.acceptedRisks ?? [],
     })
-  const restored = {
-    znodes: comparer.schedulerZnodes,
-    path: to,
-    how,
-    ...(zxid === null && manifest && { savedAt: new Date(manifest.started).toISOString() }),
-  }
   const [{ difference, upTo: liveZxid, applications }, liveQuotas] = await Promise.all([
     withBatchClient(ctx, client => comparer.compare(client, wanted, modeWithoutCutoff, assess, dcosFacts), login),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
@@ -206,38 +177,35 @@ export async function planSubtreeRestoreFrom(
     ...(edits && { edits }),
     ...(app && { app }),
   }
+
   const schedulers = await assessSchedulers(ctx, manifest, options, {
-    restored,
+    restored: describeRestoredZnodes(baseAction, manifest, comparer),
     backedUp: whole.schedulerZnodes,
     difference,
   })
-  const { creates, sets, acls, removes } = difference
-  const created = new Set(creates.map(({ znode }) => znode.path))
-  const replacesZnodes = sets.length + removes.length > 0 || acls.some(({ path }) => !created.has(path))
-  const replacesSettings = schedulers.settings !== undefined && schedulers.stop?.app?.instances !== 0
   // To add an app to the root group replaces nothing.
-  const replaces = (replacesZnodes || replacesSettings) && !selection?.isNew
-  options.onCompared?.({ replaces, creates: created.size > 0 })
-  const juteMaxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
-  if (juteMaxBufferLimits.length > 0) refuseLargeZnodes(difference, Math.min(...juteMaxBufferLimits))
+  const replaces = replacesAnything(difference, schedulers) && !selection?.isNew
+  options.onCompared?.({ replaces, creates: difference.creates.length > 0 })
+
+  const maxBufferBytes = findSmallestMaxBuffer(ctx)
+  if (maxBufferBytes !== undefined) refuseLargeZnodes(difference, maxBufferBytes)
+
   const previewNotes = previewSubtreeRestore({
     restore,
     desired: wanted,
     stateLabel: of,
     // The clients below the root of a scheduler are the ones that the run stops.
-    subtreeDiff:
-      schedulers.stop && to !== '/'
-        ? { ...difference, liveTree: { ...difference.liveTree, sessionByEphemeralPath: new Map() } }
-        : difference,
+    subtreeDiff: schedulers.stop && restore.into !== '/' ? withoutClients(difference) : difference,
     oldestZookeeperVersion,
     restoresSettings: schedulers.settings !== undefined,
-    maxBufferBytes: juteMaxBufferLimits.length > 0 ? Math.min(...juteMaxBufferLimits) : defaultMaxBufferBytes,
+    maxBufferBytes: maxBufferBytes ?? defaultMaxBufferBytes,
     warnings: [
-      ...describeExceededQuotas(liveQuotas, difference, chroot),
+      ...describeExceededQuotas(liveQuotas, difference, getChroot(ctx.file)),
       ...(dcosFacts?.warnings ?? []),
-      ...(findPathWithoutChroot(to, chroot) ? [`Paths are below the chroot, so this writes to ${chroot}${to}.`] : []),
+      ...warnOfRepeatedChroot(restore.into, getChroot(ctx.file)),
     ],
   })
+
   const { cluster } = ctx.file
   const plan = buildRestoreSubtreePlan({
     ...schedulers,
@@ -255,14 +223,119 @@ export async function planSubtreeRestoreFrom(
       ...(app ? describeAppRestore(app, difference) : previewNotes),
       ...noteUnreadableZnodes(difference),
     ],
-    accepted: [...accepted, ...applications.accepted],
+    accepted: [...options.accepted, ...applications.accepted],
     timeouts: getGateTimeouts(ctx.file),
     stoppedApps: applications.stoppedApps,
   })
   return addVolumeNotes(app ? plan : addApplicationNotes(plan, applications), schedulers.volumes)
 }
 
-/** A server that runs apart from the others is not among them, so that it still stops the run. */
+/** Returns the restore as far as it is known before the comparison, which gives `removesUpTo` its real value. */
+function buildBaseAction(ctx: ClusterContext, options: RestoreOptions, origin: SubtreeOrigin): SubtreeRestore {
+  const { manifest, source, deletion, at } = origin
+  const { how, skipCountersAbove } = options
+  const { path, into } = parseSubtreePaths(ctx, options, manifest && getBackupChroot(manifest))
+
+  const from = deletion ? { source, deletion } : { source }
+  const action: SubtreeRestore = { ...from, at, path, into, how, removesUpTo: '0x0' }
+  return skipCountersAbove === undefined ? action : { ...action, skipCountersAbove }
+}
+
+/** @throws DcosctlError REFUSED if the backup lacks the state, or has no znode to restore at the path */
+async function readSubtreeOrRefuse(
+  ctx: ClusterContext,
+  origin: SubtreeOrigin,
+  action: SubtreeRestore,
+  comparer: SubtreePlanComparer,
+): ReturnType<typeof readBackedUpSubtree> {
+  const read = await readBackedUpSubtree(ctx, action, comparer.seeBackedUpZnode).catch((error: unknown) => {
+    if (!(error instanceof StateNotInBackupError)) throw error
+    throw refusedError(
+      `${origin.name} doesn't have this state: ${errorMessage(error)}.`,
+      suggest`look at another one:  dcosctl backup list`,
+    )
+  })
+
+  const { znodes, withoutTtl, ephemerals } = read.wanted
+  if (znodes.size > 0) return read
+  if (withoutTtl) throw onlyTtlZnodesError(action.path)
+  throw nothingToRestoreError(origin, action.path, read.of, ephemerals.size)
+}
+
+/** Returns undefined for a plain ensemble, which has none of DC/OS's own applications. */
+function getDcosFacts(ctx: ClusterContext, root: ByteString) {
+  if (isEnsemble(ctx)) return undefined
+  return {
+    builtIns: dcosInstallations,
+    masterAddresses: ctx.file.masters.map(({ address }) => address),
+    warnings: warnOfDcosServices(root),
+  }
+}
+
+interface AssessmentRequest {
+  readonly origin: SubtreeOrigin
+  readonly action: SubtreeRestore
+  readonly root: ByteString
+  readonly appOptions: ApplicationOptions
+  readonly acceptedRisks: readonly Acceptance[]
+}
+
+/** Applies the applications' rules. These are milder for a merge that brings back all that a deletion took. */
+async function assessApplicationsAtPath(
+  ctx: ClusterContext,
+  facts: ZookeeperRestoreFacts,
+  { origin, action, root, appOptions, acceptedRisks }: AssessmentRequest,
+): Promise<ApplicationsAssessment> {
+  const isInPlace = action.path === action.into
+  const assess = (bringsBackAll: boolean) =>
+    askAndAssessApplications(ctx, { ...facts, bringsBackAll: bringsBackAll && isInPlace }, appOptions, acceptedRisks)
+
+  try {
+    return await assess(origin.bringsBackAll ?? false)
+  } catch (error) {
+    if (!(error instanceof DcosctlError) || action.how !== 'merge' || origin.stateZxid === undefined) throw error
+    // The members' logs are read only now that an application's rules have refused the merge without them.
+    if (await isStateJustBeforeDeletion(ctx, root, origin.stateZxid)) return assess(true)
+    throw offerUndelete(ctx, action.path, error)
+  }
+}
+
+/** The time of the state is known only for the end of a backup. */
+function describeRestoredZnodes(
+  { into, how, at }: SubtreeRestore,
+  manifest: Manifest | undefined,
+  comparer: SubtreePlanComparer,
+) {
+  const restored = { znodes: comparer.schedulerZnodes, path: into, how }
+  return at === null && manifest ? { ...restored, savedAt: new Date(manifest.started).toISOString() } : restored
+}
+
+/** Returns true if the restore overwrites or removes a znode, an ACL, or the settings of a service that runs. */
+function replacesAnything(
+  { creates, sets, acls, removes }: SubtreeDiff,
+  { settings, stop }: SchedulerAssessment,
+): boolean {
+  if (sets.length > 0 || removes.length > 0) return true
+  const created = new Set(creates.map(({ znode }) => znode.path))
+  if (acls.some(({ path }) => !created.has(path))) return true
+  return settings !== undefined && stop?.app?.instances !== 0
+}
+
+/** Returns the lowest jute.maxbuffer of the members, or undefined if none is known. */
+function findSmallestMaxBuffer(ctx: ClusterContext): number | undefined {
+  const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
+  return limits.length > 0 ? Math.min(...limits) : undefined
+}
+
+const withoutClients = (difference: SubtreeDiff): SubtreeDiff => ({
+  ...difference,
+  liveTree: { ...difference.liveTree, sessionByEphemeralPath: new Map() },
+})
+
+const warnOfRepeatedChroot = (path: string, chroot: string): readonly string[] =>
+  findPathWithoutChroot(path, chroot) ? [`Paths are below the chroot, so this writes to ${chroot}${path}.`] : []
+
+/** A server that runs apart from the others does not count as down, so that it still stops the run. */
 async function findMastersWithoutZookeeper(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const isDown = (name: NodeName) =>
     fetchZookeeperState(ctx, name).then(
