@@ -56,12 +56,14 @@ function compare(
     instancesThen: getInstanceCount(kind, definition),
     needs: listAppPrerequisites(definition, marathonSettings, !liveApp),
   }
+
   if (!liveApp) return { ...baseComparison, status: 'missing', fields: [], version: null, instancesNow: 0 }
   if (liveApp.kind !== kind)
     throw refusedError(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${liveApp.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
+
   const changedFields = diffDefinitionFields(kind, definition, liveApp.definition, marathonSettings)
   const comparisonStatus = changedFields.length === 0 ? 'same' : 'differs'
   return {
@@ -95,35 +97,79 @@ export function planGroupChanges(
   const liveMap = new Map(live.groups.map(liveGroup => [liveGroup.id, liveGroup]))
   const appGroupIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
   const desiredGroupsById = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
-  const mayChangeGroup = (id: string) =>
-    liveMap.has(id) ? mode !== 'merge' && isWithinGroup(id, scopeId) : appGroupIds.has(id) || isWithinGroup(id, scopeId)
   const defaultRoleGroupIds = findGroupsGettingDefaultRole(desiredState, live)
-  const before: MarathonGroupChange[] = []
-  const after: MarathonGroupChange[] = []
-  for (const id of [...new Set([...appGroupIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
-    const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
-    const desired: GroupSettings = { ...desiredGroupsById.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
-    const isNewGroup = !liveMap.has(id)
-    const now = liveMap.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
-    // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
-    // their role, but can only be created with it while the setting is off.
-    const relaxesRole = hasRole && defaultRoleGroupIds.has(id) && (isNewGroup || desired.enforceRole !== undefined)
-    const interimEnforceRole = relaxesRole ? false : (desired.enforceRole ?? now.enforceRole)
-    if (interimEnforceRole !== now.enforceRole || (isNewGroup && !appGroupIds.has(id)))
-      before.push({ id, isNew: isNewGroup, ...(hasRole ? { enforceRole: interimEnforceRole === true } : {}) })
-    // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const changedSettingNames = diffGroupSettings(desired, { ...now, enforceRole: interimEnforceRole })
-    if (changedSettingNames.length > 0)
-      after.push({
-        id,
-        isNew: false,
-        ...(changedSettingNames.includes('enforceRole') ? { enforceRole: true } : {}),
-        ...(changedSettingNames.includes('dependencies') ? { dependencies: desired.dependencies ?? [] } : {}),
-      })
+
+  const mayChangeGroup = (id: string): boolean => {
+    if (liveMap.has(id)) return mode !== 'merge' && isWithinGroup(id, scopeId)
+    return appGroupIds.has(id) || isWithinGroup(id, scopeId)
   }
-  const isSurplus = (id: string) =>
-    mode === 'mirror' && id !== '/' && isWithinGroup(id, scopeId) && !desiredGroupsById.has(id) && !appGroupIds.has(id)
-  return { before, after, removed: [...liveMap.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
+  const desiredIds = new Set([...appGroupIds, ...desiredGroupsById.keys()])
+  const changes = [...desiredIds]
+    .filter(mayChangeGroup)
+    .toSorted()
+    .map(id =>
+      planOneGroup(live.settings, {
+        id,
+        desiredGroup: desiredGroupsById.get(id),
+        liveGroup: liveMap.get(id),
+        hasApps: appGroupIds.has(id),
+        getsDefaultRole: defaultRoleGroupIds.has(id),
+      }),
+    )
+
+  const isSurplus = (id: string): boolean => {
+    if (mode !== 'mirror' || id === '/') return false
+    return isWithinGroup(id, scopeId) && !desiredIds.has(id)
+  }
+  return {
+    before: changes.map(({ before }) => before).filter(change => change !== undefined),
+    after: changes.map(({ after }) => after).filter(change => change !== undefined),
+    // Removing a group removes those below it, so only the topmost are listed.
+    removed: [...liveMap.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))),
+  }
+}
+
+interface ComparedGroup {
+  readonly id: string
+  /** Undefined if only the ids of its apps name the group. */
+  readonly desiredGroup: GroupSettings | undefined
+  readonly liveGroup: GroupSettings | undefined
+  readonly hasApps: boolean
+  /** True if an app in the group newly gets Marathon's default role. */
+  readonly getsDefaultRole: boolean
+}
+
+/** Returns the group's change before the apps are deployed, and the one afterwards. */
+function planOneGroup(
+  settings: MarathonSettings,
+  { id, desiredGroup, liveGroup, hasApps, getsDefaultRole }: ComparedGroup,
+): { readonly before: MarathonGroupChange | undefined; readonly after: MarathonGroupChange | undefined } {
+  const hasRole = isTopLevelId(id) && supportsAppRoles(settings)
+  const desired: GroupSettings = hasRole ? { ...desiredGroup, id } : { ...desiredGroup, id, enforceRole: undefined }
+  const isNew = liveGroup === undefined
+  const now = liveGroup ?? { id, dependencies: [], enforceRole: hasRole && settings.newGroupsEnforceRole }
+
+  // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
+  // their role, but can only be created with it while the setting is off.
+  const mayChangeRole = hasRole && (isNew || desired.enforceRole !== undefined)
+  const interimEnforceRole = mayChangeRole && getsDefaultRole ? false : (desired.enforceRole ?? now.enforceRole)
+  const after = planFinalSettings(desired, { ...now, enforceRole: interimEnforceRole })
+
+  // Marathon creates an app's groups by itself, so only an empty group must be created here.
+  const mustCreate = isNew && !hasApps
+  if (interimEnforceRole === now.enforceRole && !mustCreate) return { before: undefined, after }
+  return { before: hasRole ? { id, isNew, enforceRole: interimEnforceRole === true } : { id, isNew }, after }
+}
+
+/** Dependencies are set last: combined with those of the old apps, they could form a cycle. */
+function planFinalSettings(desired: GroupSettings, interim: GroupSettings): MarathonGroupChange | undefined {
+  const changedSettingNames = diffGroupSettings(desired, interim)
+  if (changedSettingNames.length === 0) return undefined
+
+  let change: MarathonGroupChange = { id: desired.id, isNew: false }
+  if (changedSettingNames.includes('enforceRole')) change = { ...change, enforceRole: true }
+  if (changedSettingNames.includes('dependencies')) change = { ...change, dependencies: desired.dependencies ?? [] }
+  return change
 }
 
 /** Returns the top-level groups in which an app newly gets Marathon's default role instead of the group's. */
@@ -161,8 +207,10 @@ export function predictMarathonRejections(
       deployIds.has(id),
     ),
   ]
+
   const harmfulIssue = rejections.find(({ kind }) => kind === 'breaks')
   if (harmfulIssue) throw refusedError(`${harmfulIssue.id}: ${harmfulIssue.message}`, harmfulIssue.suggestion)
+
   const planNotes = rejections.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
   return rejections.length > maxRejectionsShown
     ? [...planNotes, `Expect ${formatCount(rejections.length - maxRejectionsShown, 'more refusal')}.`]
