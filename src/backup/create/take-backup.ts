@@ -7,11 +7,9 @@ import { planZookeeperBackupObject } from '../../../runbooks/backup.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/format.ts'
 import { dcosctlVersion } from '../../base/version.ts'
-import { ScriptFailedError } from '../../clients/ssh/errors.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
-import { timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { rememberIncomplete } from '../../cluster/discovery/incomplete-members.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
@@ -25,7 +23,7 @@ import { backupObjectKinds } from '../../plan/backup-objects.ts'
 import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import { formatIncompleteFiles } from '../../plan/facts/member-comparison.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
-import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
+import { type BackupWriter, createBackupWriter, type LossFields } from '../../store/backup-writer.ts'
 import { describeDoubts, listNewDoubts } from '../../store/doubts.ts'
 import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
 import { describeLosses } from '../../store/loss.ts'
@@ -38,25 +36,33 @@ import type { ObjectSource } from '../objects/object-source.ts'
 import { openObjectSource } from '../objects/open-and-decode.ts'
 import { describeReplicatedLogProblems, listObjectWarnings } from '../read/restorable-text.ts'
 import { beginComparison } from './compare-sizes.ts'
+import { CopyAttempts } from './copy-attempts.ts'
 
 export const takeBackupHandler: ActionHandler<'take-backup'> = {
   async probe(_action, ctx, { run }) {
     const store = await ctx.store()
     const { name } = ctx.file.cluster
     const readOutcome = await readManifest(store, name, run)
-    if (!('manifest' in readOutcome))
-      return readOutcome.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${readOutcome.problem}` }
-    // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
-    // own backup is unsigned too.
+    if (!('manifest' in readOutcome)) {
+      if (readOutcome.missing) return 'absent'
+      return { unclear: `there is a manifest for ${run}, but ${readOutcome.problem}` }
+    }
+
+    // Check the signature, so that write access to the store is not enough to fake a backup.
     const signedStatus = await checkBackupSignature(store, name, readOutcome.manifest, await ctx.signing.trusted())
-    if (signedStatus.by === 'trusted' || (await ctx.signing.ownKey()).kind === 'unusable') return 'in-place'
+    if (signedStatus.by === 'trusted') return 'in-place'
+    // Without a usable key, our own backup is unsigned too.
+    if ((await ctx.signing.ownKey()).kind === 'unusable') return 'in-place'
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signedStatus)}` }
   },
 
   perform: (action, ctx, stepContext) => takeBackup(action, ctx, stepContext),
 }
 
-/** Takes the backup `run`. One from before a restore is not compared with others: the data may be lost just then. */
+/**
+ * Takes the backup `run`. A backup from before a restore is not compared with earlier ones, because a loss of data may
+ * be the very reason for the restore.
+ */
 export async function takeBackup(
   action: ActionOf<'take-backup'>,
   ctx: ClusterContext,
@@ -64,12 +70,8 @@ export async function takeBackup(
   beforeRestore?: Manifest['beforeRestore'],
 ): Promise<string> {
   const { method, objects, absent, encryption, mayLack = false, store: storeAddress, lossAccepted } = action
-  // Look for gzip while the members are compared. The copy reports a failed login itself.
-  for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
-    ctx.hosts
-      .host(from)
-      .then(host => host.shouldCompress?.('root'))
-      .catch(() => {})
+  lookForGzipInBackground(ctx, objects)
+
   const store = await openStoreNamedInPlan(ctx, storeAddress)
   const { cluster } = ctx.file
   await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
@@ -84,51 +86,19 @@ export async function takeBackup(
     readBack: true,
     signedBy: signingKeyStatus.kind === 'usable' ? signingKeyStatus.key : 'nobody',
   })
+
   try {
-    let totalBytes = 0
-    const copiedObjects: BackupObject[] = []
-    const omittedComponents = [...absent]
-    let tree: LastingZnodeTracker | undefined
-    const onCopied = (source: ObjectSource) => {
-      tree = source.lastingZnodes?.() ?? tree
-    }
-    const copy = (object: PlannedBackupObject) =>
-      copyBackupObject(ctx, backupWriter, object, { run, signal, log, mayLack, onCopied })
-    const copyOrReadThroughApi = (object: PlannedBackupObject) =>
-      copy(object).catch((error: unknown) => {
-        const incomplete = object.what === 'zookeeper-files' ? listIncompleteSources(ctx) : []
-        if (incomplete.length === 0 || signal.aborted || error instanceof StoreError) throw error
-        const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
-        omittedComponents.push(gap, apiBackupLacksContainerAndTtlNote)
-        log(`not included: ${gap.what}: ${gap.why}`, 'gap')
-        return copy(planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })).catch(
-          (cause: unknown) => {
-            if (signal.aborted || cause instanceof StoreError) throw cause
-            throw new OperationError(
-              `${gap.why}, and its znodes can't be read: ${errorMessage(cause).replace(/\.$/, '')}. Restart no member before \`dcosctl check\` is healthy`,
-              { cause },
-            )
-          },
-        )
-      })
-    for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
-      if ('why' in copiedOrAbsent) {
-        omittedComponents.push(copiedOrAbsent)
-        log(`not included: ${copiedOrAbsent.what}: ${copiedOrAbsent.why}`, 'gap')
-        continue
-      }
-      copiedObjects.push(copiedOrAbsent)
-      totalBytes += copiedOrAbsent.bytes
-      log(`${copiedOrAbsent.name}: ${formatBytes(copiedOrAbsent.bytes)}`)
-      const copied = { objects: [copiedOrAbsent] }
-      const logProblems = hasObjectKind(copiedOrAbsent, 'replicated-logs') ? describeReplicatedLogProblems(copied) : []
-      for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
-    }
+    const { copiedObjects, gaps, tree } = await copyAllObjects(ctx, backupWriter, objects, {
+      run,
+      signal,
+      log,
+      mayLack,
+    })
+    const omittedComponents = [...absent, ...gaps]
+
     const verdict = (await compare?.(copiedObjects, tree, lossAccepted)) ?? {}
-    // `dcosctl backup` fails for it afterwards. Another run goes on.
-    if (verdict.losses && !mayLack) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
-    const doubts = mayLack ? [] : listNewDoubts(verdict)
-    if (doubts.length > 0) log(`Backup ${run} is doubtful: it ${describeDoubts(doubts)}.`, 'warning')
+    if (!mayLack) warnOfLossesAndDoubts(verdict, { run, log })
+
     signal.throwIfAborted()
     const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
     await backupWriter.commit({
@@ -141,6 +111,8 @@ export async function takeBackup(
       way: method,
       absent: method === 'api' ? [...omittedComponents, apiBackupLacksContainerAndTtlNote] : omittedComponents,
     })
+
+    const totalBytes = copiedObjects.reduce((sum, { bytes }) => sum + bytes, 0)
     const signatureStatusText =
       signingKeyStatus.kind === 'usable'
         ? `signed by ${sshKeyFingerprint(signingKeyStatus.key.publicKey)}`
@@ -153,7 +125,101 @@ export async function takeBackup(
   }
 }
 
-/** These are small, and their time is spent waiting for a node. */
+/** Looks for gzip while the members are compared, to save time. The copy reports a failed login itself. */
+function lookForGzipInBackground(ctx: ClusterContext, objects: readonly PlannedBackupObject[]): void {
+  for (const { from } of objects.filter(({ what }) => what === 'zookeeper-files'))
+    ctx.hosts
+      .host(from)
+      .then(host => host.shouldCompress?.('root'))
+      .catch(() => {})
+}
+
+/** A loss is only a warning here, so that an upgrade goes on. `dcosctl backup` fails for the loss afterwards. */
+function warnOfLossesAndDoubts(verdict: LossFields, { run, log }: Pick<StepContext, 'run' | 'log'>): void {
+  if (verdict.losses) log(`Backup ${run} is suspect: it ${describeLosses(verdict.losses)}.`, 'warning')
+  const doubts = listNewDoubts(verdict)
+  if (doubts.length > 0) log(`Backup ${run} is doubtful: it ${describeDoubts(doubts)}.`, 'warning')
+}
+
+interface CopyOutcome {
+  readonly copiedObjects: BackupObject[]
+  /** The components that the plan wanted, but that could not be copied. */
+  readonly gaps: readonly ComponentAbsentFromBackup[]
+  /** The znodes that were seen during the copy, for the comparison with earlier backups. */
+  readonly tree: LastingZnodeTracker | undefined
+}
+
+/** Copies the objects, and logs each one in the plan's order. */
+async function copyAllObjects(
+  ctx: ClusterContext,
+  writer: BackupWriter,
+  objects: readonly PlannedBackupObject[],
+  options: CopyOptions,
+): Promise<CopyOutcome> {
+  const { signal, log } = options
+  const copiedObjects: BackupObject[] = []
+  const gaps: ComponentAbsentFromBackup[] = []
+  let tree: LastingZnodeTracker | undefined
+
+  const onCopied = (source: ObjectSource): void => {
+    tree = source.lastingZnodes?.() ?? tree
+  }
+  const copy = (object: PlannedBackupObject) => copyBackupObject(ctx, writer, object, { ...options, onCopied })
+
+  /** If members have incomplete files, the API is the only way left to save ZooKeeper's data. */
+  async function copyOrReadThroughApi(object: PlannedBackupObject) {
+    try {
+      return await copy(object)
+    } catch (error) {
+      if (object.what !== 'zookeeper-files') throw error
+      const incomplete = listIncompleteSources(ctx)
+      if (incomplete.length === 0 || endsBackup(error, signal)) throw error
+
+      const gap = { what: "ZooKeeper's files", why: formatIncompleteFiles(incomplete) }
+      gaps.push(gap, apiBackupLacksContainerAndTtlNote)
+      logGap(gap, log)
+
+      const apiObject = planZookeeperBackupObject('api', { from: object.from, orElse: object.orElse ?? [] })
+      return copy(apiObject).catch((cause: unknown) => {
+        throw endsBackup(cause, signal) ? cause : noFilesAndNoZnodesError(gap.why, cause)
+      })
+    }
+  }
+
+  for await (const copiedOrAbsent of copyInOrder(objects, copyOrReadThroughApi)) {
+    if ('why' in copiedOrAbsent) {
+      gaps.push(copiedOrAbsent)
+      logGap(copiedOrAbsent, log)
+    } else {
+      copiedObjects.push(copiedOrAbsent)
+      logCopiedObject(copiedOrAbsent, log)
+    }
+  }
+  return { copiedObjects, gaps, tree }
+}
+
+/** No other node or method can help once the run is stopped, or if the store itself fails. */
+const endsBackup = (error: unknown, signal: AbortSignal): boolean => signal.aborted || error instanceof StoreError
+
+const noFilesAndNoZnodesError = (whyNoFiles: string, cause: unknown): OperationError =>
+  new OperationError(
+    `${whyNoFiles}, and its znodes can't be read: ${errorMessage(cause).replace(/\.$/, '')}. Restart no member before \`dcosctl check\` is healthy`,
+    { cause },
+  )
+
+function logGap({ what, why }: ComponentAbsentFromBackup, log: StepContext['log']): void {
+  log(`not included: ${what}: ${why}`, 'gap')
+}
+
+function logCopiedObject(object: BackupObject, log: StepContext['log']): void {
+  log(`${object.name}: ${formatBytes(object.bytes)}`)
+
+  const copied = { objects: [object] }
+  const logProblems = hasObjectKind(object, 'replicated-logs') ? describeReplicatedLogProblems(copied) : []
+  for (const warning of [...listObjectWarnings(copied), ...logProblems]) log(warning, 'warning')
+}
+
+/** Objects of these kinds can be copied side by side, because they are small and mostly wait for a node. */
 const smallKinds: readonly PlannedBackupObject['what'][] = [
   ...(['node-files', 'node-facts', 'marathon-info', 'mesos-flags', 'mesos-roles', 'mesos-quota'] as const),
   ...(['mesos-weights', 'mesos-maintenance-schedule', 'mesos-maintenance-status'] as const),
@@ -187,15 +253,6 @@ async function discardAfterError(backupWriter: BackupWriter, error: unknown): Pr
   }
 }
 
-/**
- * The number of attempts to copy an object from one source; each extra source adds one. Files in use can be moved or
- * deleted during the copy.
- */
-const maxAttempts = 3
-
-/** If a program hangs on one node, the next node is tried only within this time after the copy started. */
-const retryHungWithinMs = 100_000
-
 interface CopyOptions extends Pick<StepContext, 'run' | 'signal' | 'log'> {
   readonly mayLack: boolean
   onCopied?(source: ObjectSource): void
@@ -215,41 +272,30 @@ export async function copyBackupObject(
 ): Promise<BackupObject | ComponentAbsentFromBackup> {
   const { cluster: retryTiming } = getGateTimeouts(ctx.file)
   const sources = [object.from, ...(object.orElse ?? [])]
-  let at = 0
-  let failureCount = 0
-  let sourcesDownAtMs: number | undefined
-  const hungNodes = new Set<string>()
-  const copyStartMs = performance.now()
+  const attempts = new CopyAttempts(sources, retryTiming.within * 1000)
+
   for (;;) {
     signal.throwIfAborted()
-    const sourceToTry = sources[at] ?? object.from
+    const sourceToTry = attempts.source ?? object.from
     let isSourceOpen = false
     try {
       const fallbackNodes = sources.filter(candidateNode => candidateNode !== sourceToTry)
       const source = await openObjectSource(ctx, { ...object, from: sourceToTry, orElse: fallbackNodes }, signal, run)
       isSourceOpen = true
-      sourcesDownAtMs = undefined
+      attempts.endOutage()
+
       const name = getObjectName(object, source.sourceNode ?? sourceToTry)
       const copied = await writer.object(name, source.plain, source.content)
       onCopied?.(source)
       return copied
     } catch (error) {
-      if (signal.aborted || error instanceof StoreError || error instanceof NoCompleteFilesError) throw error
-      if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
-        hungNodes.add(sourceToTry)
-        if (hungNodes.size === sources.length || performance.now() - copyStartMs > retryHungWithinMs)
-          return omitOrThrow(object, error, mayLack)
-      }
-      at = (at + 1) % sources.length
-      if (isSourceOpen || !isTransientOutage(error)) failureCount += 1
-      else sourcesDownAtMs ??= performance.now()
-      // True if the sources are unavailable and each has been tried since the last wait.
-      const hasTriedAllSources = sourcesDownAtMs !== undefined && at === 0
-      const hasTimedOut = hasTriedAllSources && performance.now() - (sourcesDownAtMs ?? 0) >= retryTiming.within * 1000
-      if (hasTimedOut || failureCount >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
-      const nextSourceText = sources.length > 1 ? `, from ${sources[at]}` : ''
+      if (endsBackup(error, signal) || error instanceof NoCompleteFilesError) throw error
+      const decision = attempts.decideAfterFailure(error, { isSourceOpen })
+      if (decision === 'give-up') return omitOrThrow(object, error, mayLack)
+
+      const nextSourceText = sources.length > 1 ? `, from ${attempts.source}` : ''
       log(`${object.name} is copied again${nextSourceText}: ${errorMessage(error)}`, 'milestone')
-      if (hasTriedAllSources) await pause(retryTiming.every * 1000, undefined, { signal })
+      if (decision === 'retry-after-pause') await pause(retryTiming.every * 1000, undefined, { signal })
     }
   }
 }
@@ -262,8 +308,10 @@ function omitOrThrow(
 ): ComponentAbsentFromBackup {
   if (objectKind === 'node-files' && (mayOmitObject || isTransientOutage(error)))
     return { what: `files of ${from}`, why: errorMessage(error), kind: 'master-files' }
-  if (mayOmitObject && backupObjectKinds.some(({ kind, place }) => kind === objectKind && place))
-    return { what: name, why: errorMessage(error) }
+
+  // The kinds with a `place` are exports of services, without which a restore of ZooKeeper and Mesos still works.
+  const isDispensable = backupObjectKinds.some(({ kind, place }) => kind === objectKind && place)
+  if (mayOmitObject && isDispensable) return { what: name, why: errorMessage(error) }
   throw error
 }
 
