@@ -17,10 +17,10 @@ import { assessBackup } from '../../store/assessment.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import { describeLosses, listUnacceptedLosses } from '../../store/loss.ts'
-import { isBackupId } from '../../store/manifest.ts'
+import { isBackupId, type Manifest } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
 import { isBackupOfEmptyTree } from '../../store/restorable.ts'
-import { isFaultOfOneObject } from '../../store/store.ts'
+import { isFaultOfOneObject, type Store } from '../../store/store.ts'
 import type { VerificationLevel } from '../../store/verified.ts'
 import { ensureSigningKey } from '../create/signature-notes.ts'
 import { noBackupError, resolveBackupName } from '../read/find-backup.ts'
@@ -28,7 +28,12 @@ import { suggestAboutLosses } from '../read/loss-advice.ts'
 import { describeRestorability } from '../read/restorable-text.ts'
 import { readBackupDcosVersions } from '../read/version-of-backup.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
-import { type VerifyBackupRequest, verifyAndRecordBackup } from './verify-one.ts'
+import {
+  type BackupVerificationResult,
+  type ProgressCallback,
+  type VerifyBackupRequest,
+  verifyAndRecordBackup,
+} from './verify-one.ts'
 import {
   type AssessedVerificationResult,
   formatVerification,
@@ -121,108 +126,197 @@ export async function verifyBackups(
   const verifyRequest: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
   refuseConflictingFlags(ctx, backupName, flags, verifyRequest.level)
   if (verifyRequest.drillNode !== undefined) await refuseDuringRun(ctx)
+
   const store = await ctx.store()
-  const { cluster } = ctx.file
-  const listing = flags.all && (await (await getBackupCatalog(ctx, { goesOnIfUnreadable: true })).all())
-  const names = listing
-    ? orderBackupsToVerify(listing, verifyRequest.level)
-    : [await resolveBackupName(ctx, backupName)]
-  if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
+  const { names, newestName } = await selectBackups(ctx, backupName, flags.all, verifyRequest.level)
+  // Having nothing to verify must not count as success.
+  if (names.length === 0) throw noBackupError(store, ctx.file.cluster)
+
   const seconds = flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within)
   const deadlineMs = performance.now() + (1000 * seconds) / (flags.storeCount ?? 1)
   if (flags.record) await ensureSigningKey(ctx, signingKeyNotice => writeStderr(`${signingKeyNotice}\n`))
+  const outcome = await verifyUntilDeadline({ ctx, store, request: verifyRequest, all: flags.all }, names, deadlineMs)
+  if (outcome.archivedNames.length === names.length) throw allArchivedError(store.where)
+
+  const text = formatOutcome(outcome, flags)
+  const json = outcomeToJson(store, outcome, flags)
+  const notVerified = listNotVerified(outcome, newestName, flags)
+  const error =
+    verificationError(store.where, outcome.results, notVerified) ?? (await findOpenLossError(ctx, outcome.results))
+  return { text, json, error }
+}
+
+/** Returns the names of the backups in the order to verify them, and the newest of them. */
+async function selectBackups(
+  ctx: ClusterContext,
+  backupName: string | undefined,
+  all: boolean,
+  level: VerificationLevel,
+): Promise<{ readonly names: readonly string[]; readonly newestName: string | undefined }> {
+  if (!all) {
+    const name = await resolveBackupName(ctx, backupName)
+    return { names: [name], newestName: name }
+  }
+
+  const catalog = await getBackupCatalog(ctx, { goesOnIfUnreadable: true })
+  const listing = await catalog.all()
+  return { names: orderBackupsToVerify(listing, level), newestName: listing.assessed.at(-1)?.backup }
+}
+
+interface VerifyJob {
+  readonly ctx: ClusterContext
+  readonly store: Store
+  readonly request: VerifyBackupRequest
+  /** True with --all, where the trouble of one backup must not keep the others from being verified. */
+  readonly all: boolean
+}
+
+interface VerifyOutcome {
+  readonly results: readonly AssessedVerificationResult[]
+  readonly archivedNames: readonly string[]
+  readonly unreadable: readonly UnreadableBackup[]
+  /** The number of backups that were not started before the deadline. */
+  readonly leftCount: number
+}
+
+/** Verifies one backup after the other. A backup that has begun is finished, even after the deadline. */
+async function verifyUntilDeadline(
+  job: VerifyJob,
+  names: readonly string[],
+  deadlineMs: number,
+): Promise<VerifyOutcome> {
+  const { ctx, request, all } = job
   const runningVersionsPromise = fetchMasterDcosVersions(ctx.file)
-  const verifyResults: AssessedVerificationResult[] = []
+  const results: AssessedVerificationResult[] = []
   const archivedNames: string[] = []
   const unreadable: UnreadableBackup[] = []
+
   const progressLine = createProgressLine(process.stderr)
   try {
-    for (const nameToVerify of names) {
+    for (const name of names) {
       if (performance.now() >= deadlineMs) break
-      const verifyAtLevel = (level: VerificationLevel) =>
-        verifyAndRecordBackup(ctx, store, nameToVerify, { ...verifyRequest, level }, progressText =>
-          progressLine.show(flags.all ? `${nameToVerify}: ${progressText}` : progressText),
-        )
-      const pendingResult = verifyAtLevel(verifyRequest.level).catch(async (error: unknown) => {
-        if (error instanceof WrongIdentityError) error.backup = nameToVerify
-        if (!flags.all || !(error instanceof WrongIdentityError)) throw error
-        writeStderr(`Warning: ${nameToVerify} is ${otherKeyText}, so only its stored bytes are checked.\n`)
-        return { ...(await verifyAtLevel('stored')), short: otherKeyText }
-      })
-      const verifyResult = await pendingResult.catch((error: unknown) => {
-        if (!flags.all || !isFaultOfOneObject(error)) throw error
-        if (error.kind === 'archived') archivedNames.push(nameToVerify)
-        else unreadable.push({ backup: nameToVerify, why: error.message })
+
+      const showProgress: ProgressCallback = text => progressLine.show(all ? `${name}: ${text}` : text)
+      const result = await verifyAsFarAsKeyAllows(job, name, showProgress).catch((error: unknown) => {
+        if (!all || !isFaultOfOneObject(error)) throw error
+        if (error.kind === 'archived') archivedNames.push(name)
+        else unreadable.push({ backup: name, why: error.message })
       })
       progressLine.show('')
-      if (!verifyResult) continue
-      const { manifest, signed, verification } = verifyResult
-      const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
+      if (!result) continue
+
+      const { manifest, signed, verification, unrecorded } = result
+      const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, request.identity))
       const versionsToCompare = { running: await runningVersionsPromise, backupVersions }
-      verifyResults.push({
-        ...verifyResult,
-        assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versionsToCompare),
-      })
-      if (verifyResult.unrecorded !== undefined)
-        writeStderr(`Warning: the result for ${nameToVerify} could not be saved: ${verifyResult.unrecorded}\n`)
+      const assessment = manifest && signed && assessBackup({ manifest, signed, verification }, versionsToCompare)
+      results.push({ ...result, assessment })
+      if (unrecorded !== undefined) writeStderr(`Warning: the result for ${name} could not be saved: ${unrecorded}\n`)
     }
   } finally {
     progressLine.close()
   }
-  if (archivedNames.length === names.length) throw allArchivedError(store.where)
-  const leftCount = names.length - verifyResults.length - archivedNames.length - unreadable.length
-  const reportSections = [
-    ...verifyResults.map(result => {
-      if (result.short === otherKeyText && result.findings.length === 0) return formatVerification(result)
-      if (result.assessment && result.findings.length === 0) {
-        const isOpened = result.reached === 'opened' || result.reached === 'drilled'
-        const verdict = describeRestorability(result.assessment, isOpened)
-        return [formatVerification(result), ...verdict.flatMap(wrapReportLine)].join('\n')
-      }
-      return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
-    }),
-    ...archivedNames.map(archivedName => `${archivedName} is archived, and was not verified.`),
-    ...(leftCount > 0 ? [`${leftCount} more were not started within ${flags.within}; they come first next time.`] : []),
-  ]
-  const [firstResult] = verifyResults
-  const json =
-    flags.all || !firstResult
-      ? {
-          store: store.where,
-          backups: verifyResults.map(verificationToJson),
-          left: leftCount,
-          archived: archivedNames,
-          unreadable,
-        }
-      : { store: store.where, ...verificationToJson(firstResult) }
-  const newestName = listing ? listing.assessed.at(-1)?.backup : names[0]
-  const isLevelAsked = verifyRequest.level !== 'decoded' || flags.isLevelGiven || flags.identity !== undefined
-  const newest = verifyResults.find(({ backup }) => backup === newestName)
-  const whyShort = archivedNames.includes(newestName ?? '') ? 'it is archived' : isLevelAsked && newest?.short
-  const notVerified = [
-    ...unreadable.map(({ backup, why }) => `${backup} can't be read: ${why}.`),
-    ...(whyShort ? [`${newestName} did not reach the level ${verifyRequest.level}: ${whyShort}.`] : []),
-  ]
-  const error =
-    verificationError(store.where, verifyResults, notVerified) ?? (await findOpenLossError(ctx, verifyResults))
-  return { text: reportSections.join('\n'), json, error }
+
+  const leftCount = names.length - results.length - archivedNames.length - unreadable.length
+  return { results, archivedNames, unreadable, leftCount }
 }
 
-/** Fails for a suspect backup as long as `check` does. An empty one of 0.9 has no verdict in its manifest. */
+/** With --all, a backup for another key gets a check of its stored bytes, because keys change over the years. */
+async function verifyAsFarAsKeyAllows(
+  { ctx, store, request, all }: VerifyJob,
+  name: string,
+  showProgress: ProgressCallback,
+): Promise<BackupVerificationResult> {
+  try {
+    return await verifyAndRecordBackup(ctx, store, name, request, showProgress)
+  } catch (error) {
+    if (!(error instanceof WrongIdentityError)) throw error
+    error.backup = name
+    if (!all) throw error
+
+    writeStderr(`Warning: ${name} is ${otherKeyText}, so only its stored bytes are checked.\n`)
+    const result = await verifyAndRecordBackup(ctx, store, name, { ...request, level: 'stored' }, showProgress)
+    return { ...result, short: otherKeyText }
+  }
+}
+
+function formatOutcome({ results, archivedNames, leftCount }: VerifyOutcome, flags: VerifyFlags): string {
+  const sections = [
+    ...results.map(result => formatResult(result, flags)),
+    ...archivedNames.map(archivedName => `${archivedName} is archived, and was not verified.`),
+  ]
+  if (leftCount > 0)
+    sections.push(`${leftCount} more were not started within ${flags.within}; they come first next time.`)
+  return sections.join('\n')
+}
+
+/** Only an undamaged backup that is not for another key gets a verdict on whether it can be restored. */
+function formatResult(result: AssessedVerificationResult, { all }: VerifyFlags): string {
+  const text = formatVerification(result)
+  const isUndamaged = result.findings.length === 0
+  if (isUndamaged && result.short === otherKeyText) return text
+
+  if (isUndamaged && result.assessment) {
+    const isOpened = result.reached === 'opened' || result.reached === 'drilled'
+    const verdict = describeRestorability(result.assessment, isOpened)
+    return [text, ...verdict.flatMap(wrapReportLine)].join('\n')
+  }
+  return all ? `${result.backup}:\n${text}` : text
+}
+
+function outcomeToJson(store: Store, outcome: VerifyOutcome, { all }: VerifyFlags): Answer['json'] {
+  const [firstResult] = outcome.results
+  if (!all && firstResult) return { store: store.where, ...verificationToJson(firstResult) }
+  return {
+    store: store.where,
+    backups: outcome.results.map(verificationToJson),
+    left: outcome.leftCount,
+    archived: outcome.archivedNames,
+    unreadable: outcome.unreadable,
+  }
+}
+
+/** Lists the reasons to fail other than damage: a backup can't be read, or the newest did not reach the level. */
+function listNotVerified(outcome: VerifyOutcome, newestName: string | undefined, flags: VerifyFlags): string[] {
+  const sentences = outcome.unreadable.map(({ backup, why }) => `${backup} can't be read: ${why}.`)
+  const whyShort = findWhyNewestFellShort(outcome, newestName, flags)
+  if (whyShort) sentences.push(`${newestName} did not reach the level ${levelIn(flags)}: ${whyShort}.`)
+  return sentences
+}
+
+function findWhyNewestFellShort(
+  { results, archivedNames }: VerifyOutcome,
+  newestName: string | undefined,
+  flags: VerifyFlags,
+): string | undefined {
+  if (archivedNames.includes(newestName ?? '')) return 'it is archived'
+
+  // The default level settles for the stored bytes if no key was given, so falling short of it is no failure.
+  const isLevelAsked = levelIn(flags) !== 'decoded' || flags.isLevelGiven || flags.identity !== undefined
+  if (!isLevelAsked) return undefined
+  return results.find(({ backup }) => backup === newestName)?.short
+}
+
+/** A backup of an empty tree is suspect by itself, because release 0.9 wrote no losses into its manifests. */
+const isSuspect = (manifest: Manifest): boolean =>
+  listUnacceptedLosses(manifest).length > 0 || isBackupOfEmptyTree(manifest)
+
+/** Returns an error for a suspect backup while its loss is still open, so that `verify` and `check` agree. */
 async function findOpenLossError(
   ctx: ClusterContext,
   results: readonly AssessedVerificationResult[],
 ): Promise<DcosctlError | undefined> {
-  const suspects = results.flatMap(({ manifest }) =>
-    manifest && (listUnacceptedLosses(manifest).length > 0 || isBackupOfEmptyTree(manifest)) ? manifest.backup : [],
-  )
+  const manifests = results.map(({ manifest }) => manifest).filter(manifest => manifest !== undefined)
+  const suspects = manifests.filter(isSuspect).map(({ backup }) => backup)
   if (suspects.length === 0) return undefined
+
+  // A loss concerns every backup after the last normal one. Names sort by time.
   const { openLosses } = await findNormalSizesInStores(ctx)
   const losses = openLosses.filter(loss =>
     suspects.some(backup => backup === loss.backup || backup > loss.normal.backup),
   )
   const [first] = losses
   if (!first) return undefined
+
   return new DcosctlError('CHECK_FAILED', {
     what: `Backup ${first.backup} is suspect: it ${describeLosses(losses.filter(({ backup }) => backup === first.backup))}.`,
     state: 'No damage was found: it holds what the cluster had then.',
@@ -255,9 +349,10 @@ function refuseConflictingFlags(
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && verificationLevel !== 'drilled')
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
-  if (drillNode !== undefined)
-    assertClusterHasFeature(ctx.file, 'shell', '--drill-on', suggest`start it on this host:  --drill`)
-  if (drillNode !== undefined && !listMasterNames(ctx).includes(drillNode))
+  if (drillNode === undefined) return
+
+  assertClusterHasFeature(ctx.file, 'shell', '--drill-on', suggest`start it on this host:  --drill`)
+  if (!listMasterNames(ctx).includes(drillNode))
     throw usageError(
       `There is no ${getMasterOrMemberNoun(ctx)} ${drillNode} in ${ctx.file.cluster.name}.`,
       `one of: ${listMasterNames(ctx).join(', ')}`,
