@@ -1,11 +1,9 @@
 // Runs `dcosctl check`.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { isVerbose } from '../../base/debug-log.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
-import { isSeverityAtLeast, type Severity } from '../../base/findings.ts'
+import type { Severity } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { formatBulletPoints } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { NodeUnreachableError } from '../../clients/ssh/errors.ts'
@@ -20,21 +18,14 @@ import { reuseZookeeperSession } from '../../cluster/discovery/zookeeper-session
 import { withCluster, withClusterFromFile } from '../../cluster/open.ts'
 import { recordFreeSpace } from '../../operations/disk/growth.ts'
 import type { reportWhetherUpgradeCanStart } from '../../runs/before-upgrade.ts'
-import { formatCauseSection, listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
 import { toCheckCommandJson } from '../json.ts'
 import { getHealthStrategyForClusterKind } from '../strategy.ts'
 import { askHealthChecks, waitBeforeRecheck } from './ask-in-parallel.ts'
-import {
-  failedChecksError,
-  formatAdviceForNonFatalFindings,
-  formatCheckTable,
-  formatFailedChecksPage,
-  withoutRepeatedLoginErrors,
-} from './format-results.ts'
+import { type CheckFindings, type CheckReportFormat, formatCheckReport } from './format-report.ts'
+import { failedChecksError } from './format-results.ts'
 import type { CheckHistory, HealthCheck, HealthCheckResult } from './health-check.ts'
 import type { HealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
-import { buildTimestampGauge, formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { takeMetricsReading } from './metrics-readings.ts'
 import { findUnnoticedBackupFailures, runChecksWithDiagnosis } from './name-causes.ts'
 import { collectQuorumGauges } from './quorum-gauges.ts'
@@ -47,7 +38,7 @@ export interface CheckFlags extends ConfigFlag {
   readonly since: string | undefined
   /** Undefined if --fail-on was not passed. */
   readonly failOn: Severity | undefined
-  readonly format: 'text' | 'prometheus' | 'junit'
+  readonly format: CheckReportFormat
   readonly scriptUrl: string | undefined
   readonly colours: boolean
   readonly isJson: boolean
@@ -67,88 +58,98 @@ export const readClusterKind = ({ config: configPath }: ConfigFlag): Promise<Clu
 export async function runCheckCommand(
   flags: CheckFlags,
 ): Promise<CommandReport<ReturnType<typeof toCheckCommandJson>>> {
-  const { name, all, format, colours } = flags
+  const { name, all } = flags
   const configPromise = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
   const clusterKind = (await configPromise.catch(() => undefined))?.kind
   const chosenChecks = selectHealthChecks(name, all, flags.since !== undefined, clusterKind)
-  const hasBasicChecks = chosenChecks.some(({ isBasic }) => isBasic)
-  // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
-  // one-version`.
-  const failOnSeverity = flags.failOn ?? (name !== undefined && hasBasicChecks ? 'note' : 'error')
+  const failOnSeverity = chooseFailingSeverity(flags, chosenChecks)
+
   return withClusterFromFile(await configPromise, async baseCtx => {
     const ctx = all ? baseCtx : withoutLoginRetries(baseCtx)
-    const { cluster: clusterIdentity } = ctx.file
+    const { cluster } = ctx.file
     if (flags.record || flags.since !== undefined) assertClusterHasFeature(ctx.file, 'dcos', 'A history of numbers')
-    const strategy = getHealthStrategyForClusterKind(ctx)
-    const savedHistory = await loadCheckHistory(clusterIdentity.name, flags, process.env)
-    const { history, gauges } =
-      all && format === 'prometheus' ? await strategy.withGauges(savedHistory) : { history: savedHistory, gauges: [] }
-    const runnable = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
-    const executeChecks = (checks: readonly HealthCheck[]) =>
-      reuseZookeeperSession(ctx, () => runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined))
-    if (name === undefined && hasBasicChecks) startAgentLoginsInBackground(ctx)
-    const shouldDiagnose = name === undefined && hasBasicChecks && format === 'text'
-    const pendingLosses =
-      name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedBackupFailures(ctx) : []
-    const pendingLossResults = name === undefined && hasBasicChecks && !all ? runLossChecks(ctx) : undefined
-    const pendingQuorumGauges = format === 'prometheus' ? collectQuorumGauges(ctx, runnable) : []
-    const { checks: chosenResults, causes } = shouldDiagnose
-      ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
-      : { checks: await executeChecks(runnable), causes: [] }
-    const hasFailed = chosenResults.some(({ healthy, severity }) => !healthy && severity === 'error')
-    // Beside a failure, a person need not wait for the store. A script would take a check that is left out for passed.
-    const mayLeaveOutLosses = hasFailed && format === 'text' && !flags.isJson
-    const unlessSlow = <T>(pending: Promise<readonly T[]> | readonly T[]) =>
-      mayLeaveOutLosses ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
-    const [lossResults, silentLosses, quorumGauges] = await Promise.all([
-      unlessSlow(pendingLossResults ?? []),
-      unlessSlow(pendingLosses),
-      pendingQuorumGauges,
-    ])
-    const results = [...chosenResults, ...lossResults.filter(({ unknown }) => !(unknown && mayLeaveOutLosses))]
+
+    const findings = await collectFindings(ctx, chosenChecks, flags)
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
+    const { results, causes, silentLosses } = findings
     const resultsWithoutCause = results.filter(({ cause }) => cause === undefined)
+    const strategy = getHealthStrategyForClusterKind(ctx)
     const [suggestions, failureReason] = await strategy.explainFailures(ctx, resultsWithoutCause)
-    const error = failedChecksError(clusterIdentity.name, results, failOnSeverity, suggestions, failureReason, causes)
-    const warningLines = all || error ? [] : formatAdviceForNonFatalFindings(results, failOnSeverity, '\nWhat to do:')
-    // The table would only repeat the cause, and push it off a terminal.
-    const shouldHideCheckTable =
-      process.stdout.isTTY &&
-      !isVerbose() &&
-      error !== undefined &&
-      causes.length > 0 &&
-      results.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOnSeverity))
-    const rows = withoutRepeatedLoginErrors(results, causes)
-    const rendererByFormat = {
-      prometheus: () =>
-        formatChecksAsPrometheus(clusterIdentity, results, [
-          buildTimestampGauge(clusterIdentity, new Date()),
-          ...quorumGauges,
-          ...gauges,
-        ]),
-      junit: () => formatChecksAsJunit(clusterIdentity.name, results, failOnSeverity),
-      text: () =>
-        [
-          ...formatCauseSection([...causes, ...silentLosses]),
-          all
-            ? formatFailedChecksPage(rows, failOnSeverity, colours)
-            : shouldHideCheckTable
-              ? 'To see each check, add --verbose.'
-              : formatCheckTable(rows, colours),
-          ...warningLines,
-          ...(silentLosses.length > 0
-            ? ['', 'About backups, try this:', ...formatBulletPoints(listSuggestedCommandsForCauses(silentLosses))]
-            : []),
-        ].join('\n'),
-    }
+    const error = failedChecksError(cluster.name, results, failOnSeverity, suggestions, failureReason, causes)
+
     return {
-      text: rendererByFormat[format](),
-      json: toCheckCommandJson(clusterIdentity, error === undefined, results, [...causes, ...silentLosses]),
+      text: formatCheckReport({ ...findings, cluster, failOnSeverity, hasFailed: error !== undefined }, flags),
+      json: toCheckCommandJson(cluster, error === undefined, results, [...causes, ...silentLosses]),
       error,
     }
   })
+}
+
+function chooseFailingSeverity({ failOn, name }: CheckFlags, checks: readonly HealthCheck[]): Severity {
+  if (failOn !== undefined) return failOn
+  // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
+  // one-version`.
+  if (name !== undefined && checks.some(({ isBasic }) => isBasic)) return 'note'
+  return 'error'
+}
+
+/** Runs the chosen checks, and beside them the searches for losses and the gauges that the flags call for. */
+async function collectFindings(
+  ctx: ClusterContext,
+  chosenChecks: readonly HealthCheck[],
+  flags: CheckFlags,
+): Promise<CheckFindings> {
+  const { name, all, format } = flags
+  const { history, gauges } = await loadHistoryAndGauges(ctx, flags)
+  // With --all, nobody has asked for the checks over time by name, so they are left out until there is a history.
+  const skipsChecksOverTime = all && history.past.length === 0
+  const runnable = skipsChecksOverTime ? chosenChecks.filter(({ overTime }) => !overTime) : chosenChecks
+  const executeChecks = (checks: readonly HealthCheck[]) =>
+    reuseZookeeperSession(ctx, () => runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined))
+
+  const checksWholeCluster = name === undefined && chosenChecks.some(({ isBasic }) => isBasic)
+  // --all has the checks for losses among its own.
+  const addsLosses = checksWholeCluster && !all
+  if (checksWholeCluster) startAgentLoginsInBackground(ctx)
+  const pendingSilentLosses = addsLosses && format === 'text' ? findUnnoticedBackupFailures(ctx) : []
+  const pendingLossResults = addsLosses ? runLossChecks(ctx) : undefined
+  const pendingQuorumGauges = format === 'prometheus' ? collectQuorumGauges(ctx, runnable) : []
+
+  const shouldDiagnose = checksWholeCluster && format === 'text'
+  const { checks: chosenResults, causes } = shouldDiagnose
+    ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
+    : { checks: await executeChecks(runnable), causes: [] }
+
+  const isLossOptional = mayLeaveOutLosses(chosenResults, flags)
+  const unlessSlow = <T>(pending: Promise<readonly T[]> | readonly T[]) =>
+    isLossOptional ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
+  const [lossResults, silentLosses, quorumGauges] = await Promise.all([
+    unlessSlow(pendingLossResults ?? []),
+    unlessSlow(pendingSilentLosses),
+    pendingQuorumGauges,
+  ])
+
+  const shownLossResults = isLossOptional ? lossResults.filter(({ unknown }) => !unknown) : lossResults
+  return { results: [...chosenResults, ...shownLossResults], causes, silentLosses, quorumGauges, gauges }
+}
+
+/** The list `gauges` is still empty here: the checks fill it while they run. */
+async function loadHistoryAndGauges(
+  ctx: ClusterContext,
+  flags: CheckFlags,
+): Promise<{ readonly history: CheckHistory; readonly gauges: CheckFindings['gauges'] }> {
+  const history = await loadCheckHistory(ctx.file.cluster.name, flags, process.env)
+  if (flags.all && flags.format === 'prometheus') return getHealthStrategyForClusterKind(ctx).withGauges(history)
+  return { history, gauges: [] }
+}
+
+/** A person who has a failure to look at need not wait for the store. */
+function mayLeaveOutLosses(results: readonly HealthCheckResult[], { format, isJson }: CheckFlags): boolean {
+  // A script would take a check that is left out for passed.
+  if (format !== 'text' || isJson) return false
+  return results.some(({ healthy, severity }) => !healthy && severity === 'error')
 }
 
 /** Returns the checks for losses that fail, or could not be answered. A store that can't be read is named once. */
@@ -156,10 +157,12 @@ async function runLossChecks(ctx: ClusterContext): Promise<readonly HealthCheckR
   if (!ctx.file.store) return []
   const lossChecks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ findsLoss }) => findsLoss)
   const results = await askHealthChecks(ctx, lossChecks)
-  return results.filter(
-    ({ healthy, severity, observed }, index) =>
-      !healthy && severity !== 'note' && results.findIndex(other => other.observed === observed) === index,
-  )
+
+  return results.filter(({ healthy, severity, observed }, index) => {
+    if (healthy || severity === 'note') return false
+    const isFirstWithThisText = results.findIndex(other => other.observed === observed) === index
+    return isFirstWithThisText
+  })
 }
 
 /**
@@ -172,6 +175,7 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
       '--before takes no name of a check and no --format.',
       suggest`for a script:  dcosctl check --before upgrade --json`,
     )
+
   const beforeUpgradeModule = await import('../../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
     assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
@@ -205,6 +209,7 @@ export async function loadCheckHistory(
 ): Promise<CheckHistory> {
   const periodSeconds = parseDuration(sinceDuration ?? defaultPeriod)
   if (!periodSeconds) throw usageError(`${sinceDuration} is not a duration such as 90m, 24h or 7d.`)
+
   const pastMetricsReadings = await metricsHistoryFile.read(environment, clusterName)
   if (sinceDuration !== undefined && !shouldRecord && pastMetricsReadings.length === 0)
     throw refusedError(
@@ -212,7 +217,9 @@ export async function loadCheckHistory(
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
       suggest`or record them now, and compare later:  dcosctl check --record`,
     )
+
   const saveMetrics = async (dataSource: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, clusterName, await takeMetricsReading(dataSource))
-  return { past: pastMetricsReadings, periodSeconds, ...(shouldRecord ? { saveMetrics } : {}) }
+  const history = { past: pastMetricsReadings, periodSeconds }
+  return shouldRecord ? { ...history, saveMetrics } : history
 }
