@@ -7,6 +7,7 @@ import { DcosctlError, errorMessage, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
+import type { UnverifiableStateReport } from '../../formats/zookeeper/data-files.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import {
   type InspectedZookeeperState,
@@ -63,40 +64,82 @@ interface InspectResult {
  * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
  */
 export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Writable): Promise<InspectResult> {
-  const { path, json } = flags
+  const { path } = flags
   // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
   // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
   setFlagsFromString('--no-allocation-site-pretenuring')
+
   const upToZxid = parseZxidFlag('at', flags.at)
   const fuzzEnd = parseZxidFlag('fuzz-end', flags.fuzzEnd)
   if (path !== undefined && !path.startsWith('/')) throw usageError(`--path ${path}: a path starts with /.`)
+
   const { files: source, stored } = await resolveSource(flags)
-  if (stored?.apiCopy && (flags.log || (upToZxid ?? fuzzEnd) !== undefined))
+  const needsTransactions = flags.log || upToZxid !== undefined || fuzzEnd !== undefined
+  if (stored?.apiCopy && needsTransactions)
     throw usageError(
       `${source} was taken through the API, so it has one state and no transactions.`,
       'leave out --log, --at and --fuzz-end',
       suggest`see what changed since:  dcosctl backup diff ${source}`,
     )
+
   if (flags.log) return { error: await writeChanges(flags, stored, upToZxid, output) }
+
   const inspection = await rebuildZookeeperStateFromFiles(source, { upTo: upToZxid, fuzzEnd, storedFiles: stored })
   const error = inexactZookeeperStateError(source, inspection, upToZxid)
-  if (inspection.claim === 'none') {
-    if (flags.stats && json) return { error, json: headJson(inspection) }
-    await writeLines(
-      json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(source, inspection),
-      output,
-    )
-    return { error }
-  }
-  if (flags.stats) {
-    const stats = await computeZnodeStats(inspection.state.parentsFirst(), flags.depth ?? 1, path)
-    const missingZnodeError = stats.whole.znodes === 0 ? noSuchZnodeError(source, path ?? '/', inspection) : undefined
-    if (json) return { error: error ?? missingZnodeError, json: { ...headJson(inspection), ...stats } }
-    await writeLines([formatZnodeStats(source, inspection, stats, stored?.clusterKind.describeForeignZnodes)], output)
-    return { error: error ?? missingZnodeError }
-  }
-  const hasZnode = await (json ? writeJsonLines(inspection, path, output) : writePage(source, inspection, path, output))
-  return { error: error ?? (hasZnode ? undefined : noSuchZnodeError(source, path ?? '/', inspection)) }
+  if (inspection.claim === 'none')
+    return { error, ...(await reportUnverifiableState(source, inspection, flags, output)) }
+
+  const { hasZnode, ...statsJson } = flags.stats
+    ? await reportStats(source, inspection, flags, stored, output)
+    : await reportZnodes(source, inspection, flags, output)
+  // An inexact state is the more important error, since it may be the reason why the znode is missing.
+  if (error || hasZnode) return { error, ...statsJson }
+  return { error: noSuchZnodeError(source, path ?? '/', inspection), ...statsJson }
+}
+
+interface ZnodeReport extends Pick<InspectResult, 'json'> {
+  /** False if there is no znode at `--path`. */
+  readonly hasZnode: boolean
+}
+
+/** Writes why the files give no state, or returns that as the JSON of `--stats`. */
+async function reportUnverifiableState(
+  source: string,
+  inspection: UnverifiableStateReport,
+  { stats, json }: InspectZookeeperFlags,
+  output: Writable,
+): Promise<Pick<InspectResult, 'json'>> {
+  if (stats && json) return { json: headJson(inspection) }
+
+  const lines = json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(source, inspection)
+  await writeLines(lines, output)
+  return {}
+}
+
+/** Writes the statistics as text, or returns them as JSON. */
+async function reportStats(
+  source: string,
+  inspection: InspectedZookeeperState,
+  { path, depth = 1, json }: InspectZookeeperFlags,
+  stored: StoredZookeeperFiles | undefined,
+  output: Writable,
+): Promise<ZnodeReport> {
+  const stats = await computeZnodeStats(inspection.state.parentsFirst(), depth, path)
+  const hasZnode = stats.whole.znodes > 0
+  if (json) return { hasZnode, json: { ...headJson(inspection), ...stats } }
+
+  await writeLines([formatZnodeStats(source, inspection, stats, stored?.clusterKind.describeForeignZnodes)], output)
+  return { hasZnode }
+}
+
+async function reportZnodes(
+  source: string,
+  inspection: InspectedZookeeperState,
+  { path, json }: InspectZookeeperFlags,
+  output: Writable,
+): Promise<ZnodeReport> {
+  if (json) return { hasZnode: await writeJsonLines(inspection, path, output) }
+  return { hasZnode: await writePage(source, inspection, path, output) }
 }
 
 /**
@@ -107,7 +150,9 @@ async function resolveSource({
   files: argument,
   ...accessFlags
 }: InspectZookeeperFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
-  if ((argument !== 'latest' && !isBackupId(argument)) || existsSync(argument)) return { files: argument }
+  const looksLikeBackup = argument === 'latest' || isBackupId(argument)
+  if (!looksLikeBackup || existsSync(argument)) return { files: argument }
+
   const storedFiles = await (await import('./stored.ts')).openStoredZookeeperFiles(argument, accessFlags)
   return { files: storedFiles.backup, stored: storedFiles }
 }
@@ -125,6 +170,7 @@ async function writeJsonLines(
   const { state } = inspection
   const isInSubtree = subtreePath === undefined ? () => true : subtreeMatcher(subtreePath)
   const znodeTotals = subtreePath === undefined ? state.totals : await totalsWithin(state, isInSubtree)
+
   async function* lines() {
     yield formatJsonHeaderLine(inspection, znodeTotals, state.tree.sessions)
     // Read a small subtree in one pass, and a large one in ranges.
@@ -133,6 +179,7 @@ async function writeJsonLines(
     const lineBatches = formatZnodeLineBatches(state, isInSubtree, fitsOnePass ? Number.POSITIVE_INFINITY : undefined)
     for await (const lineBatch of lineBatches) if (lineBatch.length > 0) yield lineBatch.join('\n')
   }
+
   await writeLines(lines(), outputStream)
   return znodeTotals.znodes > 0
 }
@@ -228,6 +275,7 @@ export async function rebuildZookeeperStateFromFiles(
       claim: storedFiles.apiCopy.isExact ? inspection.claim : 'unproven',
     }
   }
+
   try {
     const zkFiles = await openFolderOrArchiveForInspect(filesPath)
     const manifestInfo = await readArchiveManifestInfo(filesPath)

@@ -40,33 +40,62 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
   const { snapshots, logs } = parseDataFileNames(files.names)
   const ephemeralIndex = new OwnedPaths()
   await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ephemeralIndex)
-  let lastZxid: bigint | undefined
-  let prevEnd: { readonly file: string; readonly end: LogEnd } | undefined
-  for (const log of logs) {
-    for await (const decodedLogPart of decodeTransactionLog(files.open(log.file))) {
+
+  const gapFinder = new GapFinder()
+  for (const { file } of logs) {
+    for await (const decodedLogPart of decodeTransactionLog(files.open(file))) {
       if (decodedLogPart.kind === 'end') {
-        prevEnd = { file: log.file, end: decodedLogPart.logEnd }
-        // A copy may normally end with half a record, so report only real damage.
-        if (decodedLogPart.logEnd.kind === 'damaged') yield problem(log.file, decodedLogPart.logEnd)
+        yield* gapFinder.seeEndOfLog(file, decodedLogPart.logEnd)
         continue
       }
+
       for (const { offset, transaction } of decodedLogPart.records) {
         const { zxid } = transaction
-        if (lastZxid !== undefined && zxid <= lastZxid) continue
+        if (gapFinder.hasPassed(zxid)) continue
         if (upToZxid !== undefined && zxid > upToZxid) return
-        if (lastZxid !== undefined && !isNextZxid(lastZxid, zxid)) {
-          if (prevEnd?.end.kind === 'torn' || prevEnd?.end.kind === 'hole') yield problem(prevEnd.file, prevEnd.end)
-          yield problem(log.file, {
-            offset,
-            expected: `transaction ${formatHex(lastZxid + 1n)}`,
-            observed: formatHex(zxid),
-          })
-        }
-        lastZxid = zxid
-        prevEnd = undefined
+
+        for (const trouble of gapFinder.seeTransaction(file, offset, zxid)) yield trouble
         for (const change of effects(transaction, transaction.change, ephemeralIndex)) yield { kind: 'change', change }
       }
     }
+  }
+}
+
+const noTrouble: readonly ChangeLogEntry[] = []
+
+/** Follows the zxids from log to log, and returns the points at which transactions are missing or unreadable. */
+class GapFinder {
+  #lastZxid: bigint | undefined
+  /** The end of the previous log, until a transaction has followed it. */
+  #previousEnd: { readonly file: string; readonly end: LogEnd } | undefined
+
+  /** Logs may overlap, so a transaction can come a second time. */
+  hasPassed(zxid: bigint): boolean {
+    return this.#lastZxid !== undefined && zxid <= this.#lastZxid
+  }
+
+  seeEndOfLog(file: string, end: LogEnd): readonly ChangeLogEntry[] {
+    this.#previousEnd = { file, end }
+    // A copy may normally end with half a record, so report only real damage.
+    return end.kind === 'damaged' ? [problem(file, end)] : noTrouble
+  }
+
+  seeTransaction(file: string, offset: number, zxid: bigint): readonly ChangeLogEntry[] {
+    const lastZxid = this.#lastZxid
+    const previous = this.#previousEnd
+    this.#lastZxid = zxid
+    this.#previousEnd = undefined
+    if (lastZxid === undefined || isNextZxid(lastZxid, zxid)) return noTrouble
+
+    const gap = problem(file, {
+      offset,
+      expected: `transaction ${formatHex(lastZxid + 1n)}`,
+      observed: formatHex(zxid),
+    })
+    // A log that broke off just before the gap is its likely cause, so its end is reported after all.
+    if (previous?.end.kind === 'torn' || previous?.end.kind === 'hole')
+      return [problem(previous.file, previous.end), gap]
+    return [gap]
   }
 }
 
@@ -117,7 +146,8 @@ function* effects(transaction: Transaction, txnBody: TxnBody, ephemerals: OwnedP
       return
     }
     case 'multi':
-      if (txnBody.subChanges.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      // If one part failed, the whole multi had no effect.
+      if (txnBody.subChanges.some(subChange => subChange.kind === 'error')) return
       for (const subChange of txnBody.subChanges) yield* effects(transaction, subChange, ephemerals)
       return
     case 'check':
@@ -129,30 +159,41 @@ function* effects(transaction: Transaction, txnBody: TxnBody, ephemerals: OwnedP
 /** Converts a path to its key in the tree. Clients call the root "/"; the tree keeps it under the empty path. */
 const keyOf = (pathBytes: ByteSpan): string => (pathBytes.length === 1 ? '' : pathBytes.latin1())
 
-/** Finds ephemerals that are older than the first log. */
+/** Adds the ephemerals that are older than the first log to the index, from the oldest intact snapshot. */
 async function ownersBefore(
   firstLogZxid: bigint,
   snapshotFiles: readonly SnapshotFileInfo[],
   dataFiles: ZookeeperDataFiles,
   ephemeralIndex: OwnedPaths,
 ): Promise<void> {
-  for (const { file: fileName, compression } of snapshotFiles) {
-    const pathAndOwnerPairs: [path: string, session: bigint][] = []
-    try {
-      for await (const snapshotPart of decodeSnapshot(decompressSnapshot(dataFiles.open(fileName), compression))) {
-        if (snapshotPart.kind !== 'znodes') continue
-        for (const znode of snapshotPart.znodes) {
-          if (!znode.isOwned) continue
-          const { czxid, ephemeralOwner } = znode.stat
-          if (czxid < firstLogZxid) pathAndOwnerPairs.push([znode.key, ephemeralOwner])
-        }
-      }
-    } catch (error) {
-      if (!(error instanceof DamagedFileError)) throw error
-      continue
-    }
-    for (const [ephemeralPath, ownerSessionId] of pathAndOwnerPairs) ephemeralIndex.add(ephemeralPath, ownerSessionId)
+  for (const snapshotFile of snapshotFiles) {
+    const owners = await readOwners(dataFiles, snapshotFile, firstLogZxid)
+    if (!owners) continue
+    for (const [ephemeralPath, ownerSessionId] of owners) ephemeralIndex.add(ephemeralPath, ownerSessionId)
     return
+  }
+}
+
+/** Lists the snapshot's ephemerals that were created before `beforeZxid`. Returns undefined if it is damaged. */
+async function readOwners(
+  dataFiles: ZookeeperDataFiles,
+  { file, compression }: SnapshotFileInfo,
+  beforeZxid: bigint,
+): Promise<readonly [path: string, session: bigint][] | undefined> {
+  const owners: [path: string, session: bigint][] = []
+  try {
+    for await (const snapshotPart of decodeSnapshot(decompressSnapshot(dataFiles.open(file), compression))) {
+      if (snapshotPart.kind !== 'znodes') continue
+      for (const znode of snapshotPart.znodes) {
+        if (!znode.isOwned) continue
+        const { czxid, ephemeralOwner } = znode.stat
+        if (czxid < beforeZxid) owners.push([znode.key, ephemeralOwner])
+      }
+    }
+    return owners
+  } catch (error) {
+    if (!(error instanceof DamagedFileError)) throw error
+    return undefined
   }
 }
 

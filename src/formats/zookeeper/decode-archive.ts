@@ -1,13 +1,13 @@
 // Verifies a hot copy of ZooKeeper while it is streamed.
 
 import { readTarEntries } from '../tar.ts'
-import { checkSnapshot, decompressSnapshot } from './check-snapshot.ts'
+import { checkSnapshot, decompressSnapshot, type VerifiedSnapshot } from './check-snapshot.ts'
 import { ChildListTracker, type LongestChildList } from './child-lists.ts'
-import { maxZxid, parseDataFileNames } from './choose-files.ts'
+import { maxZxid, parseDataFileNames, type SnapshotFileInfo } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
 import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-tracker.ts'
-import { type EpochJump, LogChainReader } from './follow-logs.ts'
+import { type EpochJump, LogChainReader, type TransactionLogContinuity } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
 import { LastingZnodeTracker } from './lasting-znodes.ts'
 import { applyTransaction } from './replay.ts'
@@ -56,7 +56,7 @@ export const decodeZookeeperArchive = (
   options: DecodeArchiveOptions,
 ): Promise<ZookeeperArchiveSummary> => decodeInOrder(readFilesOfTar(tarStream), options)
 
-/** Does the same for a hot copy that was unpacked. */
+/** Verifies a hot copy that was unpacked, as `decodeZookeeperArchive` does with a tar. */
 export const decodeZookeeperFiles = (
   { names, open, changedAt }: ZookeeperDataFiles,
   options: DecodeArchiveOptions,
@@ -81,110 +81,180 @@ async function* readFilesOfTar(tarStream: AsyncIterable<Uint8Array>): AsyncGener
   }
 }
 
+/** The statistics that follow the znodes through the snapshot, and then through the logs. */
+interface ZnodeTrackers {
+  readonly lasting: LastingZnodeTracker
+  readonly childLists: ChildListTracker
+}
+
+interface DecodedSnapshot {
+  readonly file: string
+  /** The zxid in the file's name, at which the server began to write it. */
+  readonly zxid: bigint
+  /** The latest zxid that the snapshot's content shows. */
+  readonly latestZxid: bigint
+  readonly znodeCount: number
+  readonly largestZnodes: LargestZnodeTracker
+  readonly notes: readonly DamageNote[]
+  /** Undefined if the snapshot is damaged, because its logs then have nothing to continue. */
+  readonly replay: Replay | undefined
+}
+
+interface Replay {
+  readonly logReader: LogChainReader
+  readonly digestTracker: DigestTracker
+  /** The tree is built only for a new server, whose snapshot says nothing about the number of znodes. */
+  readonly treeFromLogs: ZnodeTree | undefined
+}
+
 async function decodeInOrder(
   files: AsyncIterable<StreamedFile> | Iterable<StreamedFile>,
-  { fuzzEnd }: DecodeArchiveOptions,
+  options: DecodeArchiveOptions,
 ): Promise<ZookeeperArchiveSummary> {
-  const notes: DamageNote[] = []
-  let snapshot: { file: string; zxid: bigint; znodes: number; sizes: LargestZnodeTracker; latest: bigint } | undefined
-  let logReader: LogChainReader | undefined
-  let digestTracker: DigestTracker | undefined
-  let treeFromLogs: ZnodeTree | undefined
   const lasting = new LastingZnodeTracker()
-  const childLists = new ChildListTracker(lasting)
-  for await (const { file, mtimeMs, chunks: entryChunks } of files) {
+  const trackers = { lasting, childLists: new ChildListTracker(lasting) }
+  let snapshot: DecodedSnapshot | undefined
+
+  for await (const streamedFile of files) {
+    const { file, chunks } = streamedFile
     const { snapshots, logs } = parseDataFileNames([file])
     const [snapshotFile] = snapshots
     const [logFile] = logs
+
     if (snapshotFile) {
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
-      snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
-      try {
-        const verifiedSnapshot = await checkSnapshot(
-          decompressSnapshot(entryChunks, snapshotFile.compression),
-          znode => {
-            lasting.add(znode)
-            childLists.add(znode)
-          },
-        )
-        const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
-        const digestZxid = seal.digestZxid ?? 0n
-        snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
-        const snapshotEndTimeMs = estimateSnapshotEndTime(mtimeMs, verifiedSnapshot)
-        const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
-        treeFromLogs = tree
-        const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
-        digestTracker = new DigestTracker(
-          snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
-        )
-        logReader = new LogChainReader({
-          base: snapshotFile.zxid,
-          settledAfter: snapshotEndTimeMs,
-          onRecord: transaction => digestTracker?.see(transaction),
-          onTransaction(transaction) {
-            largestZnodes.apply(transaction.change)
-            lasting.apply(transaction.change)
-            childLists.apply(transaction.change, transaction.session)
-            if (tree) applyTransaction(tree, transaction, '3.4', withoutData(transaction.change))
-          },
-        })
-      } catch (error) {
-        if (!(error instanceof DamagedFileError)) throw error
-        notes.push(error.in(file))
-      }
+      snapshot = await decodeSnapshotFile(streamedFile, snapshotFile, trackers)
     } else if (logFile) {
       if (!snapshot)
         throw new Error(`${file} comes before the snapshot: the archive is not one of dcosctl's hot copies`)
-      if (logReader && !logReader.hasGap) await logReader.read(logFile, entryChunks)
+      const logReader = snapshot.replay?.logReader
+      if (logReader && !logReader.hasGap) await logReader.read(logFile, chunks)
     }
   }
-  treeFromLogs?.znodes.close()
+
   if (!snapshot) throw new Error('there is no snapshot in the archive')
-  const { file, zxid: snapshotStartZxid, znodes: znodesInSnapshot, sizes: largestZnodeTracker, latest } = snapshot
-  const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
-  const logsResult = logReader?.result()
-  const lastZxid = logsResult?.lastZxid ?? snapshotStartZxid
-  notes.push(...(logsResult?.notes ?? []))
-  if (logsResult && lastZxid < end) {
-    const observed = `logs up to ${formatHex(lastZxid)}`
-    notes.push({
-      file,
-      offset: 0,
-      expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`,
-      observed,
+  snapshot.replay?.treeFromLogs?.znodes.close()
+  return summarize(snapshot, trackers, options)
+}
+
+/** Verifies the snapshot. Damage becomes a note, and is not thrown. */
+async function decodeSnapshotFile(
+  { file, mtimeMs, chunks }: StreamedFile,
+  { zxid, compression }: SnapshotFileInfo,
+  trackers: ZnodeTrackers,
+): Promise<DecodedSnapshot> {
+  const { lasting, childLists } = trackers
+  try {
+    const verifiedSnapshot = await checkSnapshot(decompressSnapshot(chunks, compression), znode => {
+      lasting.add(znode)
+      childLists.add(znode)
     })
-  }
-  // Unless padding shows that the log ends here, unreadable transactions may be partly in the
-  // snapshot.
-  const logsBreakOff = fuzzEnd === 'at rest' && logsResult?.end === 'open' && !logsResult.isPastSnapshotWrite
-  if (logsBreakOff) {
-    const expectedText = 'to know which later transactions are partly in this snapshot'
-    notes.push({
-      file,
-      offset: 0,
-      expected: expectedText,
-      observed: `logs that break off behind ${formatHex(lastZxid)}`,
-    })
-  }
-  return {
-    snapshotStartZxid,
-    znodesInSnapshot,
-    znodesInLogs: treeFromLogs?.znodes.size,
-    largestZnode: largestZnodeTracker.largest,
-    longestChildList: childLists.longest,
-    lastingZnodes: lasting,
-    firstZxid: logsResult?.firstZxid,
-    lastZxid,
-    transactionCount: logsResult?.recordCount ?? 0,
-    exactAt: logsResult && logsResult.end !== 'broken' && !logsBreakOff && lastZxid >= end ? lastZxid : undefined,
-    hasGap: logsResult?.end === 'broken',
-    epochJumps: logsResult?.epochJumps ?? [],
-    digestVerdict: digestTracker?.verdict ?? 'none',
-    notes,
+
+    const { seal, maxStatZxid, largestZnodes } = verifiedSnapshot
+    const latestZxid = maxZxid(seal.digestZxid ?? 0n, maxStatZxid)
+    const replay = prepareReplay(verifiedSnapshot, { zxid, latestZxid, mtimeMs }, trackers)
+    return { file, zxid, latestZxid, znodeCount: seal.znodes, largestZnodes, notes: [], replay }
+  } catch (error) {
+    if (!(error instanceof DamagedFileError)) throw error
+    const largestZnodes = new LargestZnodeTracker()
+    return { file, zxid, latestZxid: 0n, znodeCount: 0, largestZnodes, notes: [error.in(file)], replay: undefined }
   }
 }
 
-/** For a tree whose znodes are only counted. */
+/** Sets up the reader that passes each transaction after the snapshot to the trackers. */
+function prepareReplay(
+  verifiedSnapshot: VerifiedSnapshot,
+  { zxid, latestZxid, mtimeMs }: Pick<DecodedSnapshot, 'zxid' | 'latestZxid'> & Pick<StreamedFile, 'mtimeMs'>,
+  { lasting, childLists }: ZnodeTrackers,
+): Replay {
+  const { largestZnodes } = verifiedSnapshot
+  const isOfNewServer = zxid === 0n && latestZxid === 0n
+  const treeFromLogs = isOfNewServer ? createInitialZookeeperTree('3.4') : undefined
+  const digestTracker = new DigestTracker(findDigestOfSnapshot(verifiedSnapshot, zxid))
+
+  const logReader = new LogChainReader({
+    base: zxid,
+    settledAfter: estimateSnapshotEndTime(mtimeMs, verifiedSnapshot),
+    onRecord: transaction => digestTracker.see(transaction),
+    onTransaction(transaction) {
+      largestZnodes.apply(transaction.change)
+      lasting.apply(transaction.change)
+      childLists.apply(transaction.change, transaction.session)
+      if (treeFromLogs) applyTransaction(treeFromLogs, transaction, '3.4', withoutData(transaction.change))
+    },
+  })
+  return { logReader, digestTracker, treeFromLogs }
+}
+
+/** The digest of a snapshot is known if the snapshot records one, or if its tree is empty. */
+function findDigestOfSnapshot({ seal, maxStatZxid }: VerifiedSnapshot, snapshotZxid: bigint) {
+  if (seal.treeDigest !== undefined) return { zxid: seal.digestZxid ?? 0n, digest: seal.treeDigest }
+  if (maxStatZxid === 0n) return getEmptyTreeDigest(snapshotZxid)
+  return undefined
+}
+
+function summarize(
+  snapshot: DecodedSnapshot,
+  { lasting, childLists }: ZnodeTrackers,
+  options: DecodeArchiveOptions,
+): ZookeeperArchiveSummary {
+  const { replay } = snapshot
+  const logs = replay?.logReader.result()
+  const doubts = logs ? listDoubtsAboutEnd(snapshot, logs, options) : []
+  const hasGap = logs?.end === 'broken'
+  const isExact = logs !== undefined && !hasGap && doubts.length === 0
+
+  return {
+    snapshotStartZxid: snapshot.zxid,
+    znodesInSnapshot: snapshot.znodeCount,
+    znodesInLogs: replay?.treeFromLogs?.znodes.size,
+    largestZnode: snapshot.largestZnodes.largest,
+    longestChildList: childLists.longest,
+    lastingZnodes: lasting,
+    firstZxid: logs?.firstZxid,
+    lastZxid: logs?.lastZxid ?? snapshot.zxid,
+    transactionCount: logs?.recordCount ?? 0,
+    exactAt: isExact ? logs.lastZxid : undefined,
+    hasGap,
+    epochJumps: logs?.epochJumps ?? [],
+    digestVerdict: replay?.digestTracker.verdict ?? 'none',
+    notes: [...snapshot.notes, ...(logs?.notes ?? []), ...doubts],
+  }
+}
+
+/**
+ * A server goes on working while it writes a snapshot, so the state is exact only if the logs hold every transaction
+ * that may be partly in the snapshot. Returns a note for each reason to doubt that.
+ */
+function listDoubtsAboutEnd(
+  { file, latestZxid }: DecodedSnapshot,
+  logs: TransactionLogContinuity,
+  { fuzzEnd }: DecodeArchiveOptions,
+): readonly DamageNote[] {
+  const doubts: DamageNote[] = []
+
+  const neededZxid = fuzzEnd === 'at rest' ? latestZxid : maxZxid(fuzzEnd, latestZxid)
+  if (logs.lastZxid < neededZxid)
+    doubts.push({
+      file,
+      offset: 0,
+      expected: `logs up to ${formatHex(neededZxid)}, which may be partly in this snapshot`,
+      observed: `logs up to ${formatHex(logs.lastZxid)}`,
+    })
+
+  // Unless padding shows that the log ends here, unreadable transactions may be partly in the snapshot.
+  const logsBreakOff = fuzzEnd === 'at rest' && logs.end === 'open' && !logs.isPastSnapshotWrite
+  if (logsBreakOff)
+    doubts.push({
+      file,
+      offset: 0,
+      expected: 'to know which later transactions are partly in this snapshot',
+      observed: `logs that break off behind ${formatHex(logs.lastZxid)}`,
+    })
+  return doubts
+}
+
+/** Drops the data of a change to save memory, since the znodes of the tree are only counted. */
 function withoutData(change: TxnBody): TxnBody {
   if (change.kind === 'multi') return { ...change, subChanges: change.subChanges.map(withoutData) }
   return change.kind === 'create' || change.kind === 'setData' ? { ...change, data: null } : change

@@ -12,7 +12,11 @@ import {
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { BaseSnapshot, UnverifiableStateReport, VerifiedStateAtZxid, ZookeeperDataFiles } from './data-files.ts'
 import { DataTree, type LogReplay } from './data-tree.ts'
-import { readTransactionLogsUntilGap, type TransactionLogContinuity } from './follow-logs.ts'
+import {
+  type ReadLogsUntilGapOptions,
+  readTransactionLogsUntilGap,
+  type TransactionLogContinuity,
+} from './follow-logs.ts'
 import type { ReplayRulesVersion } from './replay.ts'
 
 export interface RebuildTreeOptions {
@@ -48,7 +52,10 @@ export function estimateSnapshotEndTime(
   { maxStatZxid, latestMtimeMs }: Pick<VerifiedSnapshot, 'maxStatZxid' | 'latestMtimeMs'>,
 ): number | undefined {
   if (maxStatZxid === 0n) return 0 // The snapshot is the empty tree of a new server.
-  const isPlausible = fileMtimeMs !== undefined && latestMtimeMs > 0 && fileMtimeMs > latestMtimeMs - MAX_CLOCK_SKEW_MS
+  if (fileMtimeMs === undefined) return undefined
+
+  // A file can't be older than the latest change in it.
+  const isPlausible = latestMtimeMs > 0 && fileMtimeMs > latestMtimeMs - MAX_CLOCK_SKEW_MS
   return isPlausible ? fileMtimeMs + MAX_CLOCK_SKEW_MS : undefined
 }
 
@@ -58,73 +65,25 @@ export async function rebuildAndVerifyZookeeperTree(
   options: RebuildTreeOptions = {},
 ): Promise<ZookeeperInspection> {
   const { snapshots, logs } = parseDataFileNames(dataFiles.names)
-  const toRefusal = (reason: string, damageNotes: readonly DamageNote[]): UnverifiableStateReport => ({
-    claim: 'none',
-    reason,
-    notes: damageNotes,
-  })
   if (snapshots.length + logs.length === 0) return toRefusal('there is no snapshot.<zxid> and no log.<zxid> in it', [])
   const clashingNames = sameName(snapshots) ?? sameName(logs)
   if (clashingNames) return toRefusal(`${clashingNames.join(' and ')} have the same zxid: give one server's folder`, [])
 
-  const damageNotes: DamageNote[] = []
-  const seenNoteKeys = new Set<string>()
-  const addNotes = (reportedNotes: readonly DamageNote[]) => {
-    for (const reportedNote of reportedNotes) {
-      const noteDedupKey = `${reportedNote.file} ${reportedNote.offset} ${reportedNote.expected}`
-      if (!seenNoteKeys.has(noteDedupKey)) damageNotes.push(reportedNote)
-      seenNoteKeys.add(noteDedupKey)
-    }
-  }
+  const { upTo } = options
+  const { damageNotes, addNotes } = createNoteList()
   for await (const baseSnapshot of iterateIntactSnapshotsNewestFirst(dataFiles, snapshots, logs, options, addNotes)) {
-    const upTo = options.upTo
     if (upTo !== undefined && baseSnapshot.zxid > upTo) continue
-    const neededLogs = selectTransactionLogsAfterZxid(logs, baseSnapshot.zxid)
-    const changedPaths = createChangedPaths()
-    const chain = await readTransactionLogsUntilGap({
-      base: baseSnapshot.zxid,
-      logs: neededLogs,
-      open: dataFiles.open,
-      upTo,
-      settledAfter: baseSnapshot.settledAfterMs,
-      ...(baseSnapshot.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
-    })
-    addNotes(chain.notes)
-    const unprovenStateNote = findReasonForDoubt(baseSnapshot, chain)
-    if (unprovenStateNote) {
-      addNotes([unprovenStateNote])
-      continue
-    }
-    const replayRules = options.rules ?? (baseSnapshot.isZk36Plus || chain.needsZk35 ? '3.6' : '3.4')
-    const dataTree = new DataTree(dataFiles, baseSnapshot, replayRules)
-    const replayLogs: LogReplay = onTransaction =>
-      readTransactionLogsUntilGap({
-        base: baseSnapshot.zxid,
-        logs: neededLogs,
-        open: dataFiles.open,
-        upTo: chain.lastZxid,
-        onTransaction,
-      })
-    try {
-      await dataTree.build(changedPaths, replayLogs, chain.lastZxid)
-    } catch (error) {
-      if (!(error instanceof DamagedFileError)) throw error
-      addNotes([error.in(baseSnapshot.snapshot?.file ?? 'the logs')])
-      continue
-    }
-    const unreachedSnapshot = snapshots.findLast(snapshot => snapshot.zxid > chain.lastZxid)
-    const lost = unreachedSnapshot !== undefined && upTo === undefined
-    if (lost)
-      addNotes([
-        {
-          file: unreachedSnapshot.file,
-          offset: 0,
-          expected: `logs up to ${formatHex(unreachedSnapshot.zxid)}`,
-          observed: `up to ${formatHex(chain.lastZxid)}`,
-        },
-      ])
+    const rebuilt = await rebuildFromSnapshot(dataFiles, baseSnapshot, logs, options, addNotes)
+    if (!rebuilt) continue
+
+    const { dataTree, chain } = rebuilt
+    const lossNote = upTo === undefined ? findUnreachedSnapshot(snapshots, chain) : undefined
+    if (lossNote) addNotes([lossNote])
+    const endsBeforeTarget = upTo !== undefined && chain.lastZxid < upTo
+    const lacksTransactions = chain.end === 'broken' || lossNote !== undefined || endsBeforeTarget
+
     return {
-      claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.lastZxid < upTo) ? 'up-to-damage' : 'exact',
+      claim: lacksTransactions ? 'up-to-damage' : 'exact',
       zxid: chain.lastZxid,
       base: baseSnapshot.snapshot?.file,
       transactions: chain.recordCount,
@@ -134,6 +93,87 @@ export async function rebuildAndVerifyZookeeperTree(
     }
   }
   return toRefusal(explainFailure(damageNotes, snapshots, logs), damageNotes)
+}
+
+const toRefusal = (reason: string, notes: readonly DamageNote[]): UnverifiableStateReport => ({
+  claim: 'none',
+  reason,
+  notes,
+})
+
+type AddNotes = (notes: readonly DamageNote[]) => void
+
+/** The list keeps each note once, because the same log is read again for each older snapshot. */
+function createNoteList(): { readonly damageNotes: readonly DamageNote[]; readonly addNotes: AddNotes } {
+  const damageNotes: DamageNote[] = []
+  const seenKeys = new Set<string>()
+  const addNotes: AddNotes = notes => {
+    for (const note of notes) {
+      const key = `${note.file} ${note.offset} ${note.expected}`
+      if (!seenKeys.has(key)) damageNotes.push(note)
+      seenKeys.add(key)
+    }
+  }
+  return { damageNotes, addNotes }
+}
+
+/** Builds the tree from one snapshot and its logs. Returns undefined, after adding a note, if they prove no state. */
+async function rebuildFromSnapshot(
+  dataFiles: ZookeeperDataFiles,
+  baseSnapshot: BaseSnapshot,
+  logs: readonly LogFileInfo[],
+  { upTo, rules }: RebuildTreeOptions,
+  addNotes: AddNotes,
+): Promise<{ readonly dataTree: DataTree; readonly chain: TransactionLogContinuity } | undefined> {
+  const neededLogs = {
+    base: baseSnapshot.zxid,
+    logs: selectTransactionLogsAfterZxid(logs, baseSnapshot.zxid),
+    open: dataFiles.open,
+  }
+
+  // The first pass finds out how far the logs reach, and which znodes of the snapshot they change.
+  const changedPaths = createChangedPaths()
+  const firstPass: ReadLogsUntilGapOptions = { ...neededLogs, upTo, settledAfter: baseSnapshot.settledAfterMs }
+  const chain = await readTransactionLogsUntilGap(
+    baseSnapshot.snapshot
+      ? { ...firstPass, onTransaction: transaction => recordChangedPaths(changedPaths, transaction) }
+      : firstPass,
+  )
+  addNotes(chain.notes)
+
+  const doubt = findReasonForDoubt(baseSnapshot, chain)
+  if (doubt) {
+    addNotes([doubt])
+    return undefined
+  }
+
+  const replayRules = rules ?? (baseSnapshot.isZk36Plus || chain.needsZk35 ? '3.6' : '3.4')
+  const dataTree = new DataTree(dataFiles, baseSnapshot, replayRules)
+  const replayLogs: LogReplay = onTransaction =>
+    readTransactionLogsUntilGap({ ...neededLogs, upTo: chain.lastZxid, onTransaction })
+  try {
+    await dataTree.build(changedPaths, replayLogs, chain.lastZxid)
+    return { dataTree, chain }
+  } catch (error) {
+    if (!(error instanceof DamagedFileError)) throw error
+    addNotes([error.in(baseSnapshot.snapshot?.file ?? 'the logs')])
+    return undefined
+  }
+}
+
+/** A snapshot that is newer than the end of the logs proves that transactions are lost, even if it is damaged. */
+function findUnreachedSnapshot(
+  snapshots: readonly SnapshotFileInfo[],
+  { lastZxid }: TransactionLogContinuity,
+): DamageNote | undefined {
+  const unreached = snapshots.findLast(snapshot => snapshot.zxid > lastZxid)
+  if (!unreached) return undefined
+  return {
+    file: unreached.file,
+    offset: 0,
+    expected: `logs up to ${formatHex(unreached.zxid)}`,
+    observed: `up to ${formatHex(lastZxid)}`,
+  }
 }
 
 interface CheckedSnapshot extends VerifiedSnapshot {
@@ -179,12 +219,14 @@ export async function* iterateIntactSnapshotsNewestFirst(
       reportDamageNotes([error.in(snapshot.file)])
       continue
     }
+
     const { seal, recordedEndZxid, ...rest } = checkedSnapshot
-    // A server writes one snapshot at a time, so this one was complete when the next began.
+    // A server writes one snapshot at a time, so each snapshot was complete when the next began.
     const fuzzEnd = (isNewestIntact ? options.fuzzEnd : undefined) ?? recordedEndZxid ?? oldestFirst[index + 1]?.zxid
     isNewestIntact = false
     yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, isZk36Plus: seal.digestZxid !== null }
   }
+
   // The first transaction is 0x100000001 in an ensemble, 0x1 on a single server. Before it the tree
   // is empty.
   const firstLogZxid = logs[0]?.zxid
@@ -208,6 +250,7 @@ function findReasonForDoubt(baseSnapshot: BaseSnapshot, logResult: TransactionLo
   const sawText = `logs up to ${formatHex(logResult.lastZxid)}`
   if (!baseSnapshot.snapshot && logResult.recordCount === 0)
     return { file, offset: 0, expected: 'a snapshot, or the first transaction', observed: 'neither' }
+
   const end = maxZxid(baseSnapshot.fuzzEnd ?? 0n, baseSnapshot.maxStatZxid)
   if (logResult.lastZxid < end)
     return {
@@ -216,7 +259,11 @@ function findReasonForDoubt(baseSnapshot: BaseSnapshot, logResult: TransactionLo
       expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`,
       observed: sawText,
     }
-  if (baseSnapshot.fuzzEnd !== undefined || logResult.end === 'clean' || logResult.isPastSnapshotWrite) return undefined
+
+  // The logs must hold every transaction that may be partly in the snapshot. Each of these three facts proves that.
+  if (baseSnapshot.fuzzEnd !== undefined) return undefined
+  if (logResult.end === 'clean') return undefined
+  if (logResult.isPastSnapshotWrite) return undefined
   return {
     file,
     offset: 0,
@@ -240,6 +287,7 @@ function explainFailure(
 ): string {
   const checkAllLackMagic = (files: readonly LogFileInfo[], magicString: string) =>
     files.every(({ file }) => damageNotes.some(note => note.file === file && note.expected.includes(magicString)))
+
   if (snapshots.length > 0 && checkAllLackMagic(snapshots, 'ZKSN')) {
     return 'these files are not of ZooKeeper 3.x: no snapshot begins with ZKSN. ZooKeeper before 3.0 wrote such files; the UpgradeMain of ZooKeeper 3.4 converts them'
   }
