@@ -24,7 +24,7 @@ export interface WaitClock {
 }
 
 const realTime: WaitClock = { now: () => performance.now(), pause }
-/** The time between checks for an active run. It is long because each check opens a ZooKeeper session. */
+/** The time between checks for an active run. The time is long because each check opens a ZooKeeper session. */
 const pollIntervalMs = 30_000
 
 /**
@@ -43,31 +43,49 @@ export async function runWhenNotBusy<T>(
     if (busyError) throw busyError
     return operation()
   }
+
   const deadlineMs = clock.now() + busyPolicy.timeoutSeconds * 1000
   let lastBusyError: ClusterBusyError | undefined
   for (;;) {
     const idleCheckError = await catchError(assertIdle)
-    // Once an active run was seen, keep waiting through other errors: that run may be restarting ZooKeeper.
-    if (
-      idleCheckError instanceof ClusterLockedError ||
-      (idleCheckError !== undefined && !(idleCheckError instanceof ClusterBusyError) && !lastBusyError)
-    )
-      throw idleCheckError
     if (idleCheckError === undefined) {
       try {
         return await operation()
       } catch (error) {
-        const newBusyError =
-          error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
-        if (!newBusyError) throw error
-        lastBusyError = newBusyError
+        lastBusyError = await findRunThatCaused(error, assertIdle)
+        if (!lastBusyError) throw error
       }
+    } else {
+      lastBusyError = getRunToWaitFor(idleCheckError, lastBusyError)
+      if (!lastBusyError) throw idleCheckError
     }
-    if (idleCheckError instanceof ClusterBusyError) lastBusyError = idleCheckError
+
     const timeLeftMs = deadlineMs - clock.now()
-    if (timeLeftMs <= 0) throw lastBusyError ? skippedError(lastBusyError, busyPolicy.timeoutSeconds) : idleCheckError
+    if (timeLeftMs <= 0) throw skippedError(lastBusyError, busyPolicy.timeoutSeconds)
     await trackWait({ subject: 'the end of', target: 'another run' }, clock.pause(Math.min(timeLeftMs, pollIntervalMs)))
   }
+}
+
+/** Returns the error that names the active run, or undefined if waiting can't help after this failed check. */
+function getRunToWaitFor(
+  idleCheckError: unknown,
+  seenBefore: ClusterBusyError | undefined,
+): ClusterBusyError | undefined {
+  // A lock that no process continues does not go away by itself.
+  if (idleCheckError instanceof ClusterLockedError) return undefined
+  if (idleCheckError instanceof ClusterBusyError) return idleCheckError
+  // Once an active run was seen, keep waiting through other errors: that run may be restarting ZooKeeper.
+  return seenBefore
+}
+
+/** Returns the error that names an active run, if such a run explains why the work has failed. */
+async function findRunThatCaused(
+  error: unknown,
+  assertIdle: () => Promise<void>,
+): Promise<ClusterBusyError | undefined> {
+  if (error instanceof ClusterBusyError) return error
+  if (isTransientOutage(error)) return findActiveRun(assertIdle)
+  return undefined
 }
 
 async function catchError(runCheck: () => Promise<void>): Promise<unknown> {
