@@ -4,14 +4,14 @@ import type { KeyValues } from '../dcos/key-values.ts'
 import { isErrorLine } from './log-patterns.ts'
 import { type ProcessExit, quoteLastWords } from './unit-journal.ts'
 
-/** What a JVM ends with when it is asked to. */
+/** A JVM ends with one of these codes when it is asked to stop, so they show no failure. */
 const exitCodesOfStop = ['0', '143']
 /** A container that was restarted and has run for less than this is taken to fail again. */
 const youngSeconds = 10
 
-/** What systemd says of a unit, or a runtime of a container. */
+/** The state of a service's process, as systemd or a container's runtime tells it. */
 export interface ServiceProcessDiagnostics {
-  /** The name of its container, which then stands for the unit. */
+  /** The name of the service's container, which then stands for the unit. */
   readonly container?: string
   /** Set if that container is gone, and no unit would make one. */
   readonly isLost?: true
@@ -32,26 +32,80 @@ export function parseContainerDiagnostics(
   const [container, status, exitCode = '', wasOutOfMemory, restarts, ...times] = getValue('container')?.split(' ') ?? []
   if (!container || !/^[\w.-]+$/.test(container)) return {}
   if (status === 'unknown') return { container }
+
   const [sinceStart, sinceEnd] = times.map(
     time => Number(getValue('now')) - Date.parse(time.replaceAll('"', '')) / 1000,
   )
-  const isUp = status === 'running' || status === 'paused'
-  const isRestarting = status === 'restarting' || (isUp && Number(restarts) > 0 && (sinceStart ?? 0) < youngSeconds)
-  const hasFailed = isRestarting || (status === 'exited' && !exitCodesOfStop.includes(exitCode))
-  const lines = redact(getValues('journal container').join('\n')).split('\n')
-  // The log of one that runs again ends with its next start.
-  const end = isUp ? lines.findLastIndex(isErrorLine) + 1 : lines.length
-  const excerpt = hasFailed ? quoteLastWords(lines.slice(0, end)) : undefined
-  const exitText = wasOutOfMemory === 'true' ? 'out of memory' : isUp ? 'an error' : `exit ${exitCode}`
-  const seconds = isUp ? sinceStart : status === 'exited' ? sinceEnd : undefined
+  const facts: ContainerFacts = {
+    status,
+    isUp: status === 'running' || status === 'paused',
+    exitCode,
+    wasOutOfMemory: wasOutOfMemory === 'true',
+    restartCount: Number(restarts),
+    sinceStart,
+    sinceEnd,
+  }
+
+  const logLines = redact(getValues('journal container').join('\n')).split('\n')
+  const exit = hasFailed(facts) ? describeFailure(facts, logLines) : undefined
   return {
     container,
     ...(getValue('containerLost') && { isLost: true }),
-    state: isRestarting ? 'restarting' : status === 'paused' ? 'frozen' : isUp ? 'running' : 'stopped',
-    seconds: Number.isFinite(seconds) ? Math.max(0, seconds ?? 0) : undefined,
-    exit: hasFailed
-      ? { exitText, secondsAgo: Math.max(0, sinceEnd || 0), exitCount: Number(restarts) || 1, excerpt }
-      : undefined,
-    log: excerpt,
+    state: getState(facts),
+    seconds: getSecondsInState(facts),
+    exit,
+    log: exit?.excerpt,
   }
+}
+
+/** The runtime's answer about a container. The times are in seconds. A number that can't be read is NaN. */
+interface ContainerFacts {
+  readonly status: string | undefined
+  readonly isUp: boolean
+  readonly exitCode: string
+  readonly wasOutOfMemory: boolean
+  readonly restartCount: number
+  readonly sinceStart: number | undefined
+  readonly sinceEnd: number | undefined
+}
+
+function isRestarting({ status, isUp, restartCount, sinceStart = 0 }: ContainerFacts): boolean {
+  if (status === 'restarting') return true
+  return isUp && restartCount > 0 && sinceStart < youngSeconds
+}
+
+function hasFailed(facts: ContainerFacts): boolean {
+  if (isRestarting(facts)) return true
+  return facts.status === 'exited' && !exitCodesOfStop.includes(facts.exitCode)
+}
+
+function getState(facts: ContainerFacts): ServiceProcessDiagnostics['state'] {
+  if (isRestarting(facts)) return 'restarting'
+  if (facts.status === 'paused') return 'frozen'
+  return facts.isUp ? 'running' : 'stopped'
+}
+
+function getSecondsInState({ status, isUp, sinceStart, sinceEnd }: ContainerFacts): number | undefined {
+  if (!isUp && status !== 'exited') return undefined
+  const seconds = isUp ? sinceStart : sinceEnd
+  if (seconds === undefined || !Number.isFinite(seconds)) return undefined
+  return Math.max(0, seconds)
+}
+
+function describeFailure(facts: ContainerFacts, logLines: readonly string[]): ProcessExit {
+  // The log of a container that runs again ends with its new start, so the quote ends at the last error.
+  const end = facts.isUp ? logLines.findLastIndex(isErrorLine) + 1 : logLines.length
+  return {
+    exitText: describeExit(facts),
+    secondsAgo: Math.max(0, facts.sinceEnd || 0),
+    exitCount: facts.restartCount || 1,
+    excerpt: quoteLastWords(logLines.slice(0, end)),
+  }
+}
+
+function describeExit({ wasOutOfMemory, isUp, exitCode }: ContainerFacts): string {
+  if (wasOutOfMemory) return 'out of memory'
+  // The runtime forgets the exit code once the container runs again.
+  if (isUp) return 'an error'
+  return `exit ${exitCode}`
 }

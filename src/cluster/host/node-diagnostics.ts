@@ -19,10 +19,10 @@ const certificates = ['root', 'client'].map(certKind => `${dcosDataDir}/exhibito
 
 export interface FullDisk {
   readonly mount: string
-  /** Set if it has free space, but no file can be created. */
+  /** Set if the disk has free space, but no file can be created. */
   readonly lacksInodes?: true
   readonly hasZookeeper: boolean
-  /** What old snapshots and logs take on it, if anything. */
+  /** The space that ZooKeeper's old snapshots and logs take on the disk, if any. */
   readonly oldFileBytes?: number
   /** The largest files on ZooKeeper's disk that no service needs. */
   readonly foreignFiles: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
@@ -62,7 +62,7 @@ export interface NodeDiagnostics extends Partial<OtherUnits> {
 /**
  * Parses the script's output, and leaves out whatever the node could not report.
  * @param redact removes secrets from the lines of a log
- * @param logFiles those of a member's server
+ * @param logFiles the log files of a member's ZooKeeper server
  */
 export function parseNodeDiagnostics(
   scriptOutput: string,
@@ -70,34 +70,52 @@ export function parseNodeDiagnostics(
   logFiles?: LogFilesOrError,
 ): NodeDiagnostics {
   const parsedOutput = parseKeyValues(scriptOutput)
-  const { said: outputEntries, getValue } = parsedOutput
-  const listPathsWithPrefix = (keyPrefix: string) =>
-    outputEntries.flatMap(([key]) => (key.startsWith(`${keyPrefix} /`) ? [key.slice(keyPrefix.length + 1)] : []))
+  const { getValue } = parsedOutput
   return {
     now: parsePositive(getValue('now')),
     ...(getValue('held') !== undefined && { isHeld: true }),
     ...(getValue('empty_log') !== undefined && { hasEmptyReplicatedLog: true }),
     rootFreeBytes: (parsePositive(getValue('room')) ?? 0) * 1024,
-    fullDisks: listPathsWithPrefix('full').map(mount => ({
-      mount,
-      ...(getValue(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
-      hasZookeeper: getValue(`zookeeper ${mount}`) !== undefined,
-      ...parseOldFiles(getValue(`old ${mount}`)),
-      foreignFiles: outputEntries.flatMap(([entryKey, text]) => {
-        const [, bytes, owner, path] = (entryKey === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
-        return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
-      }),
-    })),
-    units: diagnosedServices.flatMap(service => parseUnitEvidence(service, parsedOutput, redact, logFiles) ?? []),
+    fullDisks: listPathsWithPrefix(parsedOutput, 'full').map(mount => parseFullDisk(mount, parsedOutput)),
+    units: diagnosedServices
+      .map(service => parseUnitEvidence(service, parsedOutput, redact, logFiles))
+      .filter(unit => unit !== undefined),
     ...parseOtherUnits(parsedOutput, redact),
-    certificates: listPathsWithPrefix('certificate').flatMap(certificatePath => {
-      const latestExpiryIso = parseCertificateBundle(getValue(`certificate ${certificatePath}`) ?? '')
-        .map(certificate => certificate.expiresAt.toISOString())
-        .toSorted()
-        .at(-1)
-      return latestExpiryIso === undefined ? [] : [{ path: certificatePath, expiresAt: latestExpiryIso }]
-    }),
+    certificates: parseCertificates(parsedOutput),
   }
+}
+
+/** Returns the paths in keys such as `full /var`. */
+const listPathsWithPrefix = ({ said }: KeyValues, keyPrefix: string): readonly string[] =>
+  said.filter(([key]) => key.startsWith(`${keyPrefix} /`)).map(([key]) => key.slice(keyPrefix.length + 1))
+
+function parseFullDisk(mount: string, { said, getValue }: KeyValues): FullDisk {
+  const foreignFiles: FullDisk['foreignFiles'][number][] = []
+  for (const [key, text] of said) {
+    if (key !== `foreign ${mount}`) continue
+    const [, bytes, owner, path] = /^(\d{1,15}) (\S+) (\/.*)$/.exec(text) ?? []
+    if (owner && path) foreignFiles.push({ path, owner, bytes: Number(bytes) })
+  }
+
+  return {
+    mount,
+    ...(getValue(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
+    hasZookeeper: getValue(`zookeeper ${mount}`) !== undefined,
+    ...parseOldFiles(getValue(`old ${mount}`)),
+    foreignFiles,
+  }
+}
+
+function parseCertificates(lines: KeyValues): NodeDiagnostics['certificates'] {
+  const expiries: NodeDiagnostics['certificates'][number][] = []
+  for (const path of listPathsWithPrefix(lines, 'certificate')) {
+    const expiresAt = parseCertificateBundle(lines.getValue(`certificate ${path}`) ?? '')
+      .map(certificate => certificate.expiresAt.toISOString())
+      .toSorted()
+      .at(-1)
+    if (expiresAt !== undefined) expiries.push({ path, expiresAt })
+  }
+  return expiries
 }
 
 const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
@@ -107,6 +125,7 @@ function parseOldFiles(kibText: string | undefined): Pick<FullDisk, 'oldFileByte
   return kib === undefined ? {} : { oldFileBytes: kib * 1024 }
 }
 
+/** Returns undefined if the script has not reported the service, or systemd has not told the state of its unit. */
 function parseUnitEvidence(
   service: DiagnosedServiceName,
   lines: KeyValues,
@@ -115,46 +134,85 @@ function parseUnitEvidence(
 ): SystemdUnitDiagnostics | undefined {
   const { getValue, getValues } = lines
   const [, portText, unitName] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(getValue(`service ${service}`) ?? '') ?? []
-  const getUnitProperty = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(getValue(`unit ${service}`) ?? '')?.[1]
-  const hostUptimeSecs = parsePositive(getValue('uptime'))
-  const getSecondsSince = (systemdEventName: string): number | undefined => {
-    const micros = parsePositive(getUnitProperty(`${systemdEventName}TimestampMonotonic`))
-    return hostUptimeSecs === undefined || micros === undefined ? undefined : Math.max(0, hostUptimeSecs - micros / 1e6)
-  }
+  if (portText === undefined) return undefined
   const isListening = getValue(`listens ${service}`) !== undefined
-  const activeState = unitName === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
-  if (portText === undefined || activeState === undefined) return undefined
+  const state = findUnitState(service, lines, { hasUnit: unitName !== undefined, isListening })
+  if (state === undefined) return undefined
 
-  const journalLines = getValues(`journal ${service}`)
+  const hostUptimeSecs = parsePositive(getValue('uptime'))
   const { exit, recentError, hasChildCrashed } = parseUnitJournal(
-    journalLines,
+    getValues(`journal ${service}`),
     hostUptimeSecs ?? 0,
     redact,
     listProcessLines(logFiles),
   )
   // ZooKeeper opens its port before it reads its files, so it also listens between two crashes.
   const hasStarted = isListening && !hasChildCrashed
-  const [, takenPort, pid, program] =
-    /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(getValue(`taken ${service}`) ?? '') ?? []
-  const [oddOwner, wanted] = service === 'zookeeper' ? [getValue('owner'), getValue('user')] : []
-  const isStopped = activeState === 'inactive' || activeState === 'failed'
-  const isRestarting = /^(auto-restart|start-pre)/.test(getUnitProperty('SubState') ?? '')
+  // An error in the log explains something only while the service is still trying to start.
+  const startError = hasStarted || state === 'stopped' ? undefined : recentError
+
   const diagnostics: SystemdUnitDiagnostics = {
     service,
     unit: unitName,
-    state: isStopped ? 'stopped' : getValue(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
-    seconds: getSecondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
-    log: exit ? exit.excerpt : hasStarted || isStopped ? undefined : recentError,
+    state,
+    seconds: getSecondsSince(service, lines, state === 'stopped' ? 'InactiveEnter' : 'ExecMainStart', hostUptimeSecs),
+    log: exit ? exit.excerpt : startError,
     exit,
     closedPort: isListening ? undefined : Number(portText),
-    portHolder: program ? { port: Number(takenPort), pid: Number(pid), name: program } : undefined,
-    owners: oddOwner && wanted ? { found: oddOwner, wanted, folders: [...new Set(getValues('folder'))] } : undefined,
-    emptyLog: service === 'zookeeper' ? /^\/[ -~]*\/log\.[0-9a-f]+$/.exec(getValue('emptyLog') ?? '')?.[0] : undefined,
+    portHolder: parsePortHolder(getValue(`taken ${service}`)),
+    owners: service === 'zookeeper' ? parseWrongOwners(lines) : undefined,
+    emptyLog: service === 'zookeeper' ? parseLogPath(getValue('emptyLog')) : undefined,
+    // If the service runs in a container, the container's state replaces that of the unit.
     ...parseContainerDiagnostics(lines, redact),
   }
   return logFiles ? addLogNote(diagnostics, logFiles, redact) : diagnostics
 }
 
+const getUnitProperty = (service: DiagnosedServiceName, { getValue }: KeyValues, name: string): string | undefined =>
+  new RegExp(`\\b${name}=(\\S*)`).exec(getValue(`unit ${service}`) ?? '')?.[1]
+
+function findUnitState(
+  service: DiagnosedServiceName,
+  lines: KeyValues,
+  { hasUnit, isListening }: { readonly hasUnit: boolean; readonly isListening: boolean },
+): SystemdUnitDiagnostics['state'] | undefined {
+  // A server that was started by hand has no unit, so only its port shows whether it runs.
+  const stateByPort = isListening ? 'active' : 'inactive'
+  const activeState = hasUnit ? getUnitProperty(service, lines, 'ActiveState') : stateByPort
+  if (activeState === undefined) return undefined
+
+  if (activeState === 'inactive' || activeState === 'failed') return 'stopped'
+  if (lines.getValue(`frozen ${service}`)) return 'frozen'
+  if (/^(auto-restart|start-pre)/.test(getUnitProperty(service, lines, 'SubState') ?? '')) return 'restarting'
+  return 'running'
+}
+
+/** The times of systemd's events are in microseconds since the host booted. */
+function getSecondsSince(
+  service: DiagnosedServiceName,
+  lines: KeyValues,
+  systemdEventName: string,
+  hostUptimeSecs: number | undefined,
+): number | undefined {
+  const micros = parsePositive(getUnitProperty(service, lines, `${systemdEventName}TimestampMonotonic`))
+  if (hostUptimeSecs === undefined || micros === undefined) return undefined
+  return Math.max(0, hostUptimeSecs - micros / 1e6)
+}
+
+function parsePortHolder(text = ''): SystemdUnitDiagnostics['portHolder'] {
+  const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(text) ?? []
+  return name ? { port: Number(port), pid: Number(pid), name } : undefined
+}
+
+function parseWrongOwners({ getValue, getValues }: KeyValues): SystemdUnitDiagnostics['owners'] {
+  const found = getValue('owner')
+  const wanted = getValue('user')
+  return found && wanted ? { found, wanted, folders: [...new Set(getValues('folder'))] } : undefined
+}
+
+const parseLogPath = (text = ''): string | undefined => /^\/[ -~]*\/log\.[0-9a-f]+$/.exec(text)?.[0]
+
+/** Adds what a member's log files say, if the journal has no line that explains why the server does not serve. */
 function addLogNote(
   diagnostics: SystemdUnitDiagnostics,
   logFiles: LogFilesOrError,
