@@ -34,33 +34,44 @@ export function s3Error(context: S3ErrorContext, failedOp: string, error: unknow
   if (error instanceof StoreError) return error
   const sdkError = error instanceof StsError ? error.cause : error
   const { name, status, message } = getS3ErrorInfo(sdkError)
+
   // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
-  if (error instanceof NotS3Error || (sdkError === error && status === 200 && name === 'Error')) {
-    const { why, suggestion } = mentionProxy(context, {
-      trouble: 'no-such-place',
-      why: 'the server answers, but not as S3 does',
-      suggestion: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
-    })
-    return new StoreError(
-      'no-such-place',
-      context.where,
-      `${failedOp}: ${why}`,
-      suggestion === undefined ? {} : { suggestion },
-    )
-  }
-  const plain =
-    error instanceof StsError
-      ? explainSts(context, error)
-      : (explainNoRoute(error) ??
-        explainHostName(context, error) ??
-        explainClass(context, name) ??
-        explain(context, name, status))
+  const isUnparsedAnswer = sdkError === error && status === 200 && name === 'Error'
+  if (error instanceof NotS3Error || isUnparsedAnswer) return notS3StoreError(context, failedOp)
+
+  const plain = explainError(context, error, name, status)
   const { trouble, why, suggestion } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
-  const reasonWithS3Details = `${why ?? 'the server refused'} (${[status, sdkError instanceof OutboundConnectionError ? '' : name, message].filter(Boolean).join(' ')})`
-  return new StoreError(trouble, context.where, `${failedOp}: ${reasonWithS3Details}`, {
+
+  const shownName = sdkError instanceof OutboundConnectionError ? '' : name
+  const details = [status, shownName, message].filter(Boolean).join(' ')
+  return new StoreError(trouble, context.where, `${failedOp}: ${why ?? 'the server refused'} (${details})`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(suggestion === undefined ? {} : { suggestion }),
   })
+}
+
+function notS3StoreError(context: S3ErrorContext, failedOp: string): StoreError {
+  const { trouble, why, suggestion } = mentionProxy(context, {
+    trouble: 'no-such-place',
+    why: 'the server answers, but not as S3 does',
+    suggestion: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
+  })
+  return new StoreError(trouble, context.where, `${failedOp}: ${why}`, suggestion === undefined ? {} : { suggestion })
+}
+
+/** The first explanation that fits wins, so the more specific ones come first. */
+function explainError(context: S3ErrorContext, error: unknown, name: string, status: number | undefined): Explained {
+  if (error instanceof StsError) return explainSts(context, error)
+  return (
+    explainNoRoute(error) ??
+    explainHostName(context, error) ??
+    explainClass(context, name) ??
+    explainMissing(context, name, status) ??
+    explainLogin(context, name) ??
+    explainRefusal(context, name, status) ??
+    explainServerTrouble(name, status) ??
+    explainNoAnswer(context, name)
+  )
 }
 
 /** The error's name in S3 or Node, and the HTTP status if there was a response. */
@@ -114,7 +125,7 @@ const unknownCaErrorCodes = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-/** Retrieves all that is archived of the object's backup, with the signatures and records beside its folder. */
+/** Suggests a command that retrieves all that is archived of the object's backup, with its signatures and records. */
 function suggestRetrieval({ bucket, key = '', endpoint, region, awsProfile }: S3ErrorContext): Suggestion {
   const [, prefix = key, backup = ''] =
     /^(.*?\/)(?:verified\/)?(\d{4}-\d\d-\d\dT\d{6}Z-\w{4}(?:-before)?)/.exec(key) ?? []
@@ -153,6 +164,7 @@ function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }:
     const suggestion = `check the role (${roleSource}), its trust policy, and the key or token that asks for it`
     return { trouble: 'denied', why: `${sts} refused`, suggestion }
   }
+
   const explained =
     explainNoRoute(cause, sts) ??
     (status === undefined ? explainNetwork(name, sts, serverUrl, correctName) : explainAnswer(status))
@@ -168,6 +180,7 @@ function explainHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): 
   const bucketHostName = `${bucket}.${endpointHost}`
   const { name, message } = getS3ErrorInfo(error)
   if (!message.includes(bucketHostName)) return undefined
+
   const pathStyleFix = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return {
@@ -211,15 +224,24 @@ function suggestOtherCredentials(context: S3ErrorContext): Suggestion {
   return suggest`keep the right key in a profile in ~/.aws, and name that in the cluster file, under ${context.configKey ?? 'store'}.s3:  profile: NAME`
 }
 
-function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | undefined): Explained {
-  const { bucket, accessKeyId } = s3ErrorContext
-  const withKeyPhrase = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
-  const credentialsSuggestion = suggestOtherCredentials(s3ErrorContext)
+function explainMissing(context: S3ErrorContext, name: string, status: number | undefined): Explained | undefined {
+  const { bucket } = context
   if (name === 'NoSuchBucket') {
-    const createBucketSuggestion = `create the bucket or correct ${setting(s3ErrorContext, 'bucket')}: ${bucket}`
+    const createBucketSuggestion = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, suggestion: createBucketSuggestion }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
+  return undefined
+}
+
+const describeKey = ({ accessKeyId }: S3ErrorContext): string =>
+  accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
+
+/** Explains why a request could not be signed, or why its signature was not accepted. */
+function explainLogin(context: S3ErrorContext, name: string): Explained | undefined {
+  const withKeyPhrase = describeKey(context)
+  const credentialsSuggestion = suggestOtherCredentials(context)
+
   if (name === 'CredentialsProviderError') {
     const wholePath =
       "if you use a credential_process, give it its whole path, because cron's PATH is short. Otherwise "
@@ -248,36 +270,50 @@ function explain(s3ErrorContext: S3ErrorContext, name: string, status: number | 
     const renewSessionHint = `get new credentials: ${process.env.AWS_SESSION_TOKEN ? 'AWS_SESSION_TOKEN' : 'renew them in ~/.aws'}, or aws sso login`
     return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, suggestion: renewSessionHint }
   }
+  return undefined
+}
+
+/** Explains why a working server has refused this request. */
+function explainRefusal(context: S3ErrorContext, name: string, status: number | undefined): Explained | undefined {
+  const { bucket } = context
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
     return {
       trouble: 'no-such-place',
       why: `bucket ${bucket} lives in another region`,
-      suggestion: `correct ${setting(s3ErrorContext, 'region')}`,
+      suggestion: `correct ${setting(context, 'region')}`,
     }
   }
   if (status === 401 || status === 403) {
-    const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold. For another key, set ${setting(s3ErrorContext, 'profile')}. If a policy demands a certain KMS key, set ${setting(s3ErrorContext, 'serverSide.kmsKey')}`
+    const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold. For another key, set ${setting(context, 'profile')}. If a policy demands a certain KMS key, set ${setting(context, 'serverSide.kmsKey')}`
     return {
       trouble: 'denied',
-      why: `not allowed in bucket ${bucket} ${withKeyPhrase}`,
+      why: `not allowed in bucket ${bucket} ${describeKey(context)}`,
       suggestion: permissionsSuggestion,
     }
   }
+  return undefined
+}
+
+/** Explains every other answer of the server. Returns undefined only if there was none. */
+function explainServerTrouble(name: string, status: number | undefined): Explained | undefined {
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
     return { trouble: 'no-space', why: 'no room left', suggestion: 'raise the quota or remove old backups' }
   }
+  if (status === undefined) return undefined
+
   if (status === 429 || status === 503)
     return { trouble: 'busy', why: 'the server keeps asking to slow down', suggestion: 'try again later' }
-  if (status !== undefined && status >= 500 && status !== 501) {
-    const serverLogSuggestion = "look at the server's own log"
-    return { trouble: 'other', why: 'the server keeps failing', suggestion: serverLogSuggestion }
-  }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
-  if (status !== undefined) return { trouble: 'other' }
-  const { endpoint } = s3ErrorContext
-  const correctName = `correct ${setting(s3ErrorContext, 'endpoint')} in the cluster file`
+  if (status >= 500)
+    return { trouble: 'other', why: 'the server keeps failing', suggestion: "look at the server's own log" }
+  return { trouble: 'other' }
+}
+
+function explainNoAnswer(context: S3ErrorContext, name: string): Explained {
+  const { endpoint } = context
+  const correctName = `correct ${setting(context, 'endpoint')} in the cluster file`
   return explainNetwork(name, endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com', correctName)
 }
 
@@ -289,6 +325,7 @@ function explainNetwork(name: string, serverLabel: string, url: string, correctN
     suggestion,
   })
   const hostname = URL.parse(url)?.hostname ?? url
+
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return asUnreachable(
       `this host can't resolve the name ${hostname}`,
