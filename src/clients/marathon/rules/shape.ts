@@ -64,7 +64,7 @@ export const fieldShapeBuilders = {
   /** `date` and `status` fields are written by Marathon, and are not part of a definition. */
   date: simple('date'),
   status: simple('status'),
-  /** One of the given words, matched case-insensitively. */
+  /** A field that holds one of the given words. Marathon ignores their case. */
   word: (words: readonly string[], options: Options = {}): Plain => ({ type: 'word', words, ...options }),
   list: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'list', itemShape, ...options }),
   set: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'list', itemShape, isSet: true, ...options }),
@@ -91,6 +91,13 @@ export const isNullOrEmpty = (rawValue: unknown): boolean =>
 
 export const isEmptyValueTreatedAsAbsent = (shape: FieldShape, fieldValue: unknown): boolean =>
   (shape.type === 'list' || shape.type === 'map') && !shape.keepsEmpty && isNullOrEmpty(fieldValue)
+
+function isKeptInCopy(shape: FieldShape, fieldValue: Json): boolean {
+  if (isFieldWrittenByMarathon(shape)) return false
+  // An empty value must stay if the field has a default, which would otherwise take its place.
+  if (shape.default !== undefined) return true
+  return !isEmptyValueTreatedAsAbsent(shape, fieldValue)
+}
 
 /** For each type: Marathon's name for it, our name for it, and the advice to give. */
 const types = {
@@ -123,32 +130,17 @@ export class DefinitionFieldReader {
       case 'status':
         return null
       case 'date':
-        return at.number === undefined && Number.isNaN(Date.parse(at.text ?? '')) ? this.#wrongType(at, 'date') : null
+        return this.#date(at)
       case 'flag':
         return typeof value === 'boolean' ? value : this.#wrongType(at, 'flag')
       case 'text':
-        // If the field may also be an object, Marathon's error asks for an object.
-        if (typeof value !== 'string') return this.#wrongType(at, 'text', declaredShape === of ? undefined : 'jsobject')
-        if (this.#hasLength(of, at, value.length)) this.#match(of, at, value)
-        return value
+        return this.#text(of, at, { mayBeObject: declaredShape.type === 'either' })
       case 'word':
-        return (
-          of.words.find(allowedWord => allowedWord.toLowerCase() === at.text?.toLowerCase()) ??
-          this.#malformed(
-            at,
-            'error.unknown.enum.literal',
-            'has an unknown value',
-            `write "${of.words.join('" or "')}"`,
-          )
-        )
+        return this.#word(of.words, at)
       case 'list':
-        if (!Array.isArray(value)) return this.#wrongType(at, 'list')
-        this.#hasLength(of, at, value.length)
-        return value.map((_, itemIndex) => this.read(of.itemShape, at.at(itemIndex)))
+        return this.#list(of, of.itemShape, at)
       case 'map':
-        if (!isObject(value)) return this.#wrongType(at, 'map')
-        if (of.pattern) for (const [mapKey, mapValue] of at.fields) this.#match(of, mapValue, mapKey)
-        return Object.fromEntries(at.fields.map(([mapKey, mapValue]) => [mapKey, this.read(of.itemShape, mapValue)]))
+        return this.#map(of, of.itemShape, at)
       case 'object':
         if (isObject(value) || !of.strict) return this.readFields(of.fields, at, of.strict)
         return this.#malformed(at, 'error.expected.jsobject', 'is not an object', example(of.fields))
@@ -158,37 +150,84 @@ export class DefinitionFieldReader {
   }
 
   readFields(fieldShapes: FieldShapes, parentObj: DefinitionValueWithPath, isStrict = false): Record<string, Json> {
+    const knownFields = Object.entries(fieldShapes).filter(([, { sinceMinor = 0 }]) => sinceMinor <= this.#minor)
+
     const normalizedFields: Record<string, Json> = {}
-    const knownFieldNames: string[] = []
-    for (const [name, of] of Object.entries(fieldShapes)) {
-      if ((of.sinceMinor ?? 0) > this.#minor) continue
-      knownFieldNames.push(name)
+    for (const [name, of] of knownFields) {
       const child = parentObj.at(name)
       const given = child.isSet ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parentObj, name)
-      if (given.isSet) {
-        const fieldValue = this.read(of, given)
-        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, fieldValue)))
-          normalizedFields[name] = fieldValue
-      } else if (of.required) this.#missing(parentObj, name, of, isStrict)
+      if (!given.isSet) {
+        if (of.required) this.#missing(parentObj, name, of, isStrict)
+        continue
+      }
+      const fieldValue = this.read(of, given)
+      if (isKeptInCopy(of, fieldValue)) normalizedFields[name] = fieldValue
     }
-    for (const writtenFieldName of isObject(parentObj.value) ? Object.keys(parentObj.value) : []) {
-      if (knownFieldNames.includes(writtenFieldName)) continue
-      const { path } = parentObj.at(writtenFieldName)
-      const sinceMinor = fieldShapes[writtenFieldName]?.sinceMinor
-      const removalAdvice = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
-      this.objections.push({
-        kind: 'unknown',
-        path,
-        message: `Marathon does not know the field ${writtenFieldName}.`,
-        suggestion: removalAdvice,
-        known: knownFieldNames,
-      })
-    }
-    if (!isObject(parentObj.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
-      const message = `${formatFieldName(parentObj.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ kind: 'changed', path: parentObj.path, message, suggestion: example(fieldShapes) })
-    }
+
+    if (isObject(parentObj.value)) {
+      const knownNames = knownFields.map(([name]) => name)
+      const unknownNames = Object.keys(parentObj.value).filter(name => !knownNames.includes(name))
+      for (const name of unknownNames) this.#unknown(parentObj, name, fieldShapes[name], knownNames)
+    } else this.#notAnObject(parentObj, fieldShapes)
     return normalizedFields
+  }
+
+  /** @param laterShape the field's shape in a later version of Marathon, if one has it */
+  #unknown(
+    parentObj: DefinitionValueWithPath,
+    name: string,
+    laterShape: FieldShape | undefined,
+    known: string[],
+  ): void {
+    const sinceMinor = laterShape?.sinceMinor
+    this.objections.push({
+      kind: 'unknown',
+      path: parentObj.at(name).path,
+      message: `Marathon does not know the field ${name}.`,
+      suggestion: sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`,
+      known,
+    })
+  }
+
+  #notAnObject({ path }: DefinitionValueWithPath, fieldShapes: FieldShapes): void {
+    // If a field is required, Marathon refuses the value for the lack of that field, and takes no defaults.
+    if (Object.values(fieldShapes).some(({ required }) => required)) return
+    const message = `${formatFieldName(path)} is not an object, so Marathon takes its defaults instead.`
+    this.objections.push({ kind: 'changed', path, message, suggestion: example(fieldShapes) })
+  }
+
+  /** A date is checked but not copied, because Marathon sets it. */
+  #date(at: DefinitionValueWithPath): Json {
+    const isDate = at.number !== undefined || !Number.isNaN(Date.parse(at.text ?? ''))
+    return isDate ? null : this.#wrongType(at, 'date')
+  }
+
+  #text(shape: Plain, at: DefinitionValueWithPath, { mayBeObject }: { readonly mayBeObject: boolean }): Json {
+    const { value } = at
+    // If the field may also be an object, Marathon's error asks for an object.
+    if (typeof value !== 'string') return this.#wrongType(at, 'text', mayBeObject ? 'jsobject' : undefined)
+    if (this.#hasLength(shape, at, value.length)) this.#match(shape, at, value)
+    return value
+  }
+
+  #word(words: readonly string[], at: DefinitionValueWithPath): Json {
+    const word = words.find(allowedWord => allowedWord.toLowerCase() === at.text?.toLowerCase())
+    if (word !== undefined) return word
+    return this.#malformed(at, 'error.unknown.enum.literal', 'has an unknown value', `write "${words.join('" or "')}"`)
+  }
+
+  #list(shape: Plain, itemShape: FieldShape, at: DefinitionValueWithPath): Json {
+    const { value } = at
+    if (!Array.isArray(value)) return this.#wrongType(at, 'list')
+    this.#hasLength(shape, at, value.length)
+    return value.map((_, itemIndex) => this.read(itemShape, at.at(itemIndex)))
+  }
+
+  /** The pattern of a map applies to its keys. */
+  #map(shape: Plain, itemShape: FieldShape, at: DefinitionValueWithPath): Json {
+    if (!isObject(at.value)) return this.#wrongType(at, 'map')
+    if (shape.pattern) for (const [mapKey, mapValue] of at.fields) this.#match(shape, mapValue, mapKey)
+    return Object.fromEntries(at.fields.map(([mapKey, mapValue]) => [mapKey, this.read(itemShape, mapValue)]))
   }
 
   #missing(parentField: DefinitionValueWithPath, missingName: string, shape: FieldShape, isStrict: boolean): void {
@@ -205,6 +244,7 @@ export class DefinitionFieldReader {
     if (number === undefined || !Number.isFinite(number)) return this.#wrongType(numberField, 'number')
     if (type === 'int' && (number | 0) !== number) return this.#wrongType(numberField, type)
     if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(numberField, type)
+
     if (number < min) return this.#malformed(numberField, 'error.min', 'is too small', `write ${min} or more`)
     const suggestion = max === 1 ? 'write a share from 0 to 1, such as 0.5 for 50 %' : `write ${max} or less`
     return number > max ? this.#malformed(numberField, 'error.max', 'is too large', suggestion) : number
