@@ -26,35 +26,63 @@ export const getPauseOrFailureReason = ({ status }: RunState) =>
  * sequence is the current one.
  */
 function getPartMark(part: PlanPart, tracker: ProgressTracker): StatusMark {
-  const { state } = tracker
-  const markIfStarted: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
-  const stop = getPauseOrFailureReason(state)
-  const hasStoppedHere = stop !== undefined && [part.id, 'soakGate' in part && part.soakGate.id].includes(stop.part)
   switch (part.kind) {
-    case 'step': {
-      const { is } = getPartOrThrow(state.steps, part.id)
-      if (is === 'finished') return 'done'
-      if (is === 'failed' || is === 'in-doubt') return 'stopped'
-      return is === 'started' || hasStoppedHere ? markIfStarted : 'not-begun'
-    }
-    case 'gate': {
-      const { is } = getPartOrThrow(state.gates, part.id)
-      if (hasStoppedHere && stop.why === 'gate') return 'stopped'
-      if (is === 'unwell' || tracker.statuses.has(part.id) || hasStoppedHere) return markIfStarted
-      return is === 'passed' ? 'done' : 'not-begun'
-    }
-    case 'during': {
-      if (getPartOrThrow(state.blocks, part.id) === 'finished') return 'done'
-      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], tracker, false), markIfStarted)
-    }
-    case 'rolling': {
-      const { doneCount, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
-      if (doneCount + dropped === part.lanes.length) return 'done'
-      const hasLane = (wantedStatus: string): boolean => [...lanes.values()].some(lane => lane.is === wantedStatus)
-      if (!isRunInProgress(state) && (hasLane('stopped') || (hasStoppedHere && stop.why === 'gate'))) return 'stopped'
-      return doneCount > 0 || hasStoppedHere || hasLane('under-way') || hasLane('stopped') ? markIfStarted : 'not-begun'
-    }
+    case 'step':
+      return getStepMark(part, tracker.state)
+    case 'gate':
+      return getGateMark(part, tracker)
+    case 'during':
+      return getDuringMark(part, tracker)
+    case 'rolling':
+      return getRollingMark(part, tracker.state)
   }
+}
+
+type PartOf<Kind extends PlanPart['kind']> = Extract<PlanPart, { readonly kind: Kind }>
+
+const getMarkIfStarted = (state: RunState): StatusMark => (isRunInProgress(state) ? 'under-way' : 'stands')
+
+/** Returns the reason for the run's pause or failure, if the run has stopped at this part or at its soak. */
+function findStopAt(part: PlanPart, state: RunState) {
+  const stop = getPauseOrFailureReason(state)
+  if (stop === undefined) return undefined
+  const isAtSoak = 'soakGate' in part && stop.part === part.soakGate.id
+  return stop.part === part.id || isAtSoak ? stop : undefined
+}
+
+function getStepMark(step: PartOf<'step'>, state: RunState): StatusMark {
+  const { is } = getPartOrThrow(state.steps, step.id)
+  if (is === 'finished') return 'done'
+  if (is === 'failed' || is === 'in-doubt') return 'stopped'
+  if (is === 'started' || findStopAt(step, state)) return getMarkIfStarted(state)
+  return 'not-begun'
+}
+
+function getGateMark(gate: PartOf<'gate'>, { state, statuses }: ProgressTracker): StatusMark {
+  const { is } = getPartOrThrow(state.gates, gate.id)
+  const stop = findStopAt(gate, state)
+  if (stop?.why === 'gate') return 'stopped'
+  // A gate that has passed can be asked again, so the signs of work count before its pass.
+  if (is === 'unwell' || statuses.has(gate.id) || stop) return getMarkIfStarted(state)
+  return is === 'passed' ? 'done' : 'not-begun'
+}
+
+function getDuringMark({ id, open, parts, close }: PartOf<'during'>, tracker: ProgressTracker): StatusMark {
+  if (getPartOrThrow(tracker.state.blocks, id) === 'finished') return 'done'
+  return combineMarks(getPartStatusMarks([open, ...parts, close], tracker, false), getMarkIfStarted(tracker.state))
+}
+
+function getRollingMark(rolling: PartOf<'rolling'>, state: RunState): StatusMark {
+  const { doneCount, dropped, lanes } = getPartOrThrow(state.rollings, rolling.id)
+  if (doneCount + dropped === rolling.lanes.length) return 'done'
+
+  const stop = findStopAt(rolling, state)
+  const hasLane = (wantedStatus: string): boolean => lanes.values().some(lane => lane.is === wantedStatus)
+  if (stop?.why === 'gate') return 'stopped'
+  // While the run is in progress, the other lanes may go on beside one that has stopped.
+  if (hasLane('stopped')) return isRunInProgress(state) ? 'under-way' : 'stopped'
+  if (doneCount > 0 || stop || hasLane('under-way')) return getMarkIfStarted(state)
+  return 'not-begun'
 }
 
 export const isPartOver = (part: PlanPart, tracker: ProgressTracker): boolean =>
@@ -74,7 +102,7 @@ export function getPartStatusMarks(
 export function getStageStatusMarks(stages: readonly Stage[], tracker: ProgressTracker): readonly StatusMark[] {
   const isRunning = isRunInProgress(tracker.state)
   const stageMarks = stages.map(({ parts }) =>
-    combineMarks(getPartStatusMarks(parts, tracker, false), isRunning ? 'under-way' : 'stands'),
+    combineMarks(getPartStatusMarks(parts, tracker, false), getMarkIfStarted(tracker.state)),
   )
   const currentIndex = isRunning ? stages.findIndex(({ parts }) => !parts.every(part => isPartOver(part, tracker))) : -1
   return stageMarks.map((mark, index) => (index === currentIndex ? 'under-way' : mark))

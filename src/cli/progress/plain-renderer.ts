@@ -7,7 +7,7 @@ import { wrapText } from '../../base/text/wrap.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { wasLaneTouched } from '../../engine/lane-progress.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
-import type { NodeName, PartId, Stage } from '../../plan/types.ts'
+import type { NodeName, PartId, RollingPart, Stage } from '../../plan/types.ts'
 import { describeDroppedNode } from './describe-event.ts'
 import { withLongWaitNotices } from './long-waits.ts'
 import { getStageStatusMarks, isPartOver } from './marks.ts'
@@ -17,7 +17,7 @@ import { formatWarning } from './warnings.ts'
 
 export function createPlainRenderer(writeText: WriteText, maxColumns?: number): RunRenderer {
   let progressTracker: ProgressTracker | undefined
-  let getOutlineLines: ReturnType<typeof createOutline> | undefined
+  let outline: Outline | undefined
 
   const printLine = (text: string, wrapIndent = ''): void =>
     writeText(`${wrapText(toPrintableLine(text), maxColumns ?? Number.POSITIVE_INFINITY, wrapIndent).join('\n')}\n`)
@@ -35,98 +35,146 @@ export function createPlainRenderer(writeText: WriteText, maxColumns?: number): 
       const shownWarningCount = progressTracker?.warnings.length
       trackEvent(event)
       if (!progressTracker) return
-      if (!getOutlineLines) {
+
+      if (!outline) {
         printLine(progressTracker.state.plan.title)
         printLine(`Run ${progressTracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
-        getOutlineLines = createOutline(progressTracker, Date.parse(event.at))
+        outline = new Outline(progressTracker, Date.parse(event.at))
       }
-      printAt(event.at, [...progressTracker.warnings.slice(shownWarningCount), ...getOutlineLines(event)])
+      printAt(event.at, [...progressTracker.warnings.slice(shownWarningCount), ...outline.describe(event)])
     },
     close: async () => undefined,
   }
   return withLongWaitNotices(outlineRenderer, writeText, maxColumns)
 }
 
-/** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
-function createOutline(tracker: ProgressTracker, startedMs: number): (event: TimestampedRunEvent) => readonly string[] {
-  const { state, labels, timeLeftEstimator } = tracker
-  const { stages } = state.plan
-  const isStageOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
-  const unfinishedStages = new Set(stages.filter(stage => !isStageOver(stage)))
-  const findRolling = (partId: PartId) => listRollingParts(state.plan).find(({ id }) => id === partId)
-  const startByNode = new Map<NodeName, number>()
-  const printedWaits = new Set<string>()
-  let stageStartMs = startedMs
-  let failedCount = 0
+type EventOf<Name extends TimestampedRunEvent['event']> = Extract<TimestampedRunEvent, { readonly event: Name }>
 
-  function describeEndedStages(nowMs: number): readonly string[] {
-    return [...unfinishedStages].filter(isStageOver).map(stage => {
-      const stageDurationText = formatDuration((nowMs - stageStartMs) / 1000)
-      unfinishedStages.delete(stage)
-      stageStartMs = nowMs
-      return getStageStatusMarks([stage], tracker)[0] === 'done'
-        ? `+ ${stage.title} (${stageDurationText})`
-        : `! ${stage.title}: a step has failed, and the run goes on (${stageDurationText})`
-    })
+/** Turns events into lines, and remembers what it has said, so that no stage or wait is reported twice. */
+class Outline {
+  readonly #tracker: ProgressTracker
+  readonly #startedMs: number
+  readonly #unfinishedStages: Set<Stage>
+  readonly #startByNode = new Map<NodeName, number>()
+  readonly #printedWaits = new Set<string>()
+  #stageStartMs: number
+  #failedCount = 0
+
+  constructor(tracker: ProgressTracker, startedMs: number) {
+    this.#tracker = tracker
+    this.#startedMs = startedMs
+    this.#stageStartMs = startedMs
+    this.#unfinishedStages = new Set(tracker.state.plan.stages.filter(stage => !this.#isStageOver(stage)))
   }
 
-  /** While a node is at work, a wait means that the rollout is narrower than its plan allows. Other waits get notices. */
-  function explainNarrowRollout(rollingId: PartId, reason: string): readonly string[] {
-    const lanes = state.rollings.get(rollingId)?.lanes
-    if (printedWaits.has(reason) || !lanes?.values().some(lane => lane.is === 'under-way')) return []
-    printedWaits.add(reason)
-    return [`. ${reason}`]
-  }
-
-  return event => {
+  /** Returns the lines for an event that the tracker has already seen. Most events have none. */
+  describe(event: TimestampedRunEvent): readonly string[] {
+    const { labels, runStartMs } = this.#tracker
     const eventMs = Date.parse(event.at)
-    const since = (startMs = startedMs): string => formatDuration((eventMs - startMs) / 1000)
     const eventNodeName = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
+
     switch (event.event) {
-      case 'lane-started': {
-        startByNode.set(event.node, eventMs)
-        const stage = stages.find(({ id }) => id === labels.get(event.rolling)?.stage)
-        return findRolling(event.rolling)?.order === 'any' ? [] : [`> ${event.node}: ${stage?.title}`]
-      }
-      case 'lane-finished': {
-        const rollingPart = findRolling(event.rolling)
-        // Nodes that go all at once share the line of their stage.
-        if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(eventMs)
-        const progress = `${rollingPart.title}: ${timeLeftEstimator.formatProgress(rollingPart, eventMs)}`
-        return [`+ ${event.node} (${since(startByNode.get(event.node))}). ${progress}`, ...describeEndedStages(eventMs)]
-      }
-      case 'lane-stopped': {
-        // If the run stops because of it, its error gives the reason.
-        const endsRun = ++failedCount === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
-        if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
-        const title = labels.get(event.stop.part)?.title
-        const lane = findRolling(event.rolling)?.lanes.find(({ node }) => node === event.node)
-        return lane && !wasLaneTouched(tracker.state, lane)
-          ? [`! ${event.node} was not touched: "${title}" did not pass`]
-          : [`! ${event.node} has failed at "${title}"`]
-      }
+      case 'lane-started':
+        return this.#describeStartedLane(event, eventMs)
+      case 'lane-finished':
+        return [...this.#describeFinishedLane(event, eventMs), ...this.#describeEndedStages(eventMs)]
+      case 'lane-stopped':
+        return [this.#describeStoppedLane(event)]
       case 'node-dropped':
-        return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(eventMs)]
+        return [`! ${event.node} ${describeDroppedNode(event)}`, ...this.#describeEndedStages(eventMs)]
       case 'gate-passed':
       case 'step-finished':
       case 'step-failed':
-        return eventNodeName === undefined ? describeEndedStages(eventMs) : []
+        // A part of a lane ends no stage: the end of the lane does.
+        return eventNodeName === undefined ? this.#describeEndedStages(eventMs) : []
       case 'brought-back':
-        return describeEndedStages(eventMs)
+        return this.#describeEndedStages(eventMs)
       case 'waiting':
-        return explainNarrowRollout(event.part, event.text)
+        return this.#explainNarrowRollout(event.part, event.text)
       case 'said':
-        return event.isMilestone ? [`. ${eventNodeName ? `${eventNodeName}: ` : ''}${event.text}`] : []
+        if (!event.isMilestone) return []
+        return [eventNodeName ? `. ${eventNodeName}: ${event.text}` : `. ${event.text}`]
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':
-        return [...describeEndedStages(eventMs), `It took ${since(tracker.runStartMs)}`]
+        return [...this.#describeEndedStages(eventMs), `It took ${this.#formatElapsed(runStartMs, eventMs)}`]
       case 'run-paused':
-        return [`Paused ${since(tracker.runStartMs)} after the start`]
+        return [`Paused ${this.#formatElapsed(runStartMs, eventMs)} after the start`]
       case 'run-failed':
-        return [`Failed ${since(tracker.runStartMs)} after the start`]
+        return [`Failed ${this.#formatElapsed(runStartMs, eventMs)} after the start`]
       default:
         return []
     }
+  }
+
+  #describeStartedLane({ rolling, node }: EventOf<'lane-started'>, nowMs: number): readonly string[] {
+    this.#startByNode.set(node, nowMs)
+    // Nodes that go all at once share the line of their stage.
+    if (this.#findRolling(rolling)?.order === 'any') return []
+
+    const { state, labels } = this.#tracker
+    const stage = state.plan.stages.find(({ id }) => id === labels.get(rolling)?.stage)
+    return [`> ${node}: ${stage?.title}`]
+  }
+
+  #describeFinishedLane({ rolling, node }: EventOf<'lane-finished'>, nowMs: number): readonly string[] {
+    const rollingPart = this.#findRolling(rolling)
+    // Nodes that go all at once share the line of their stage.
+    if (!rollingPart || rollingPart.order === 'any') return []
+
+    const progress = `${rollingPart.title}: ${this.#tracker.timeLeftEstimator.formatProgress(rollingPart, nowMs)}`
+    return [`+ ${node} (${this.#formatElapsed(this.#startByNode.get(node), nowMs)}). ${progress}`]
+  }
+
+  #describeStoppedLane({ rolling, node, stop }: EventOf<'lane-stopped'>): string {
+    const { state, labels, stopMessage } = this.#tracker
+    const rollingPart = this.#findRolling(rolling)
+    this.#failedCount += 1
+
+    // If this failure ends the run, the run's error gives the reason. Any other failure must give it here.
+    const endsRun = this.#failedCount === 1 && rollingPart?.budget.failures === 0 && !stopMessage
+    if (!endsRun) return formatWarning(stop.reason, node)
+
+    const title = labels.get(stop.part)?.title
+    const lane = rollingPart.lanes.find(candidate => candidate.node === node)
+    if (lane && !wasLaneTouched(state, lane)) return `! ${node} was not touched: "${title}" did not pass`
+    return `! ${node} has failed at "${title}"`
+  }
+
+  #describeEndedStages(nowMs: number): readonly string[] {
+    const lines: string[] = []
+    for (const stage of this.#unfinishedStages) {
+      if (!this.#isStageOver(stage)) continue
+      const durationText = this.#formatElapsed(this.#stageStartMs, nowMs)
+      this.#unfinishedStages.delete(stage)
+      this.#stageStartMs = nowMs
+
+      const [mark] = getStageStatusMarks([stage], this.#tracker)
+      if (mark === 'done') lines.push(`+ ${stage.title} (${durationText})`)
+      else lines.push(`! ${stage.title}: a step has failed, and the run goes on (${durationText})`)
+    }
+    return lines
+  }
+
+  /** While a node is at work, a wait means that the rollout is narrower than its plan allows. Other waits get notices. */
+  #explainNarrowRollout(rollingId: PartId, reason: string): readonly string[] {
+    if (this.#printedWaits.has(reason)) return []
+    const lanes = this.#tracker.state.rollings.get(rollingId)?.lanes
+    if (!lanes?.values().some(lane => lane.is === 'under-way')) return []
+
+    this.#printedWaits.add(reason)
+    return [`. ${reason}`]
+  }
+
+  #isStageOver({ parts }: Stage): boolean {
+    return parts.every(part => isPartOver(part, this.#tracker))
+  }
+
+  #findRolling(partId: PartId): RollingPart | undefined {
+    return listRollingParts(this.#tracker.state.plan).find(({ id }) => id === partId)
+  }
+
+  #formatElapsed(startMs: number | undefined, nowMs: number): string {
+    return formatDuration((nowMs - (startMs ?? this.#startedMs)) / 1000)
   }
 }

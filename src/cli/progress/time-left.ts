@@ -58,18 +58,26 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
     return times && times.timedCount > 0 ? times.totalMs / times.timedCount / 1000 : undefined
   }
 
+  const estimateUnstartedRollouts = (): number => {
+    let seconds = 0
+    for (const rollingPart of listRollingParts(plan)) {
+      const estimate = findPlanEstimate(rollingPart.id)
+      if (estimate && !timesByRollingId.has(rollingPart.id)) seconds += estimateRollingSeconds(rollingPart, estimate)
+    }
+    return seconds
+  }
+
   const formatTimeLeft = (rollingPart: RollingPart, nowMs: number): string | undefined => {
     const times = timesByRollingId.get(rollingPart.id)
     const secsPerNode = getAverageSeconds(rollingPart.id) ?? findPlanEstimate(rollingPart.id)?.each
-    const seconds = times && secsPerNode !== undefined ? secondsLeft(rollingPart, times, secsPerNode, nowMs) : undefined
+    if (!times || secsPerNode === undefined) return undefined
+    const seconds = secondsLeft(rollingPart, times, secsPerNode, nowMs)
     if (seconds === undefined) return undefined
-    const laterRolloutsSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
-      const estimate = findPlanEstimate(otherPart.id)
-      return estimate && !timesByRollingId.has(otherPart.id) ? sum + estimateRollingSeconds(otherPart, estimate) : sum
-    }, 0)
+
     const partTimeLeft = formatApproximateDuration(seconds)
-    const runTimeLeft = formatApproximateDuration(seconds + laterRolloutsSeconds)
-    return `${partTimeLeft} left${runTimeLeft === partTimeLeft ? '' : `, ${runTimeLeft.replace('about ', '')} in all`}`
+    const runTimeLeft = formatApproximateDuration(seconds + estimateUnstartedRollouts())
+    if (runTimeLeft === partTimeLeft) return `${partTimeLeft} left`
+    return `${partTimeLeft} left, ${runTimeLeft.replace('about ', '')} in all`
   }
 
   return {
@@ -97,37 +105,15 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           // Don't time nodes that were in progress during the pause: the wait would distort the estimate.
           for (const { started } of timesByRollingId.values()) started.clear()
           return
-        case 'lane-started': {
-          const rollingTimes = getRollingTimes(event.rolling)
-          rollingTimes.started.set(event.node, eventMs)
-          if (rollingTimes.failedNodes.delete(event.node)) rollingTimes.retriedNodes.add(event.node)
-          return
-        }
-        case 'lane-finished': {
-          const times = getRollingTimes(event.rolling)
-          const laneStartMs = times.started.get(event.node)
-          times.started.delete(event.node)
-          times.doneNodeCount++
-          times.lastFinishMs = eventMs
-          if (laneStartMs === undefined || times.checkedOnlyNodes.has(event.node)) return
-          times.timedCount++
-          times.totalMs += eventMs - laneStartMs
-          if (!times.retriedNodes.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventMs - laneStartMs)
-          return
-        }
-        case 'lane-stopped': {
-          const rollingTimes = getRollingTimes(event.rolling)
-          rollingTimes.started.delete(event.node)
-          rollingTimes.failedNodes.add(event.node)
-          return
-        }
+        case 'lane-started':
+          return recordStart(getRollingTimes(event.rolling), event.node, eventMs)
+        case 'lane-finished':
+          return recordFinish(getRollingTimes(event.rolling), event.node, eventMs)
+        case 'lane-stopped':
+          return recordFailure(getRollingTimes(event.rolling), event.node)
         case 'node-dropped':
-          for (const { id: rollingId, lanes } of listRollingParts(plan)) {
-            if (!lanes.some(({ node }) => node === event.node)) continue
-            // Count a dropped node as failed, since neither needs more time.
-            getRollingTimes(rollingId).started.delete(event.node)
-            getRollingTimes(rollingId).failedNodes.add(event.node)
-          }
+          // Count a dropped node as failed, since neither needs more time.
+          for (const { id } of listRollingsOfNode(plan, event.node)) recordFailure(getRollingTimes(id), event.node)
           return
         case 'soaked':
           getRollingTimes(event.rolling).hasSoaked = true
@@ -136,19 +122,59 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 }
 
+const listRollingsOfNode = (plan: Pick<Plan, 'stages'>, node: NodeName): readonly RollingPart[] =>
+  listRollingParts(plan).filter(({ lanes }) => lanes.some(lane => lane.node === node))
+
+function recordStart(times: RollingTimes, node: NodeName, nowMs: number): void {
+  times.started.set(node, nowMs)
+  const hasFailedBefore = times.failedNodes.delete(node)
+  if (hasFailedBefore) times.retriedNodes.add(node)
+}
+
+function recordFinish(times: RollingTimes, node: NodeName, nowMs: number): void {
+  const startMs = times.started.get(node)
+  times.started.delete(node)
+  times.doneNodeCount++
+  times.lastFinishMs = nowMs
+
+  // A node's time says nothing about the others if it includes a pause, or if the node had nothing to do.
+  if (startMs === undefined || times.checkedOnlyNodes.has(node)) return
+  times.timedCount++
+  times.totalMs += nowMs - startMs
+  if (!times.retriedNodes.has(node)) times.slowestMs = Math.max(times.slowestMs, nowMs - startMs)
+}
+
+function recordFailure(times: RollingTimes, node: NodeName): void {
+  times.started.delete(node)
+  times.failedNodes.add(node)
+}
+
+/** Adds up three phases: the canaries, their soak, and the other nodes. Returns undefined if no node is left. */
 function secondsLeft(part: RollingPart, times: RollingTimes, secsPerNode: number, nowMs: number): number | undefined {
-  const { lanes, canaries, soak: plannedSoakSeconds } = part
+  const { lanes, canaries } = part
   const activeSecsLeft = [...times.started.values()].map(startMs => Math.max(0, secsPerNode - (nowMs - startMs) / 1000))
   const unstarted = lanes.length - times.doneNodeCount - times.failedNodes.size - activeSecsLeft.length
   if (unstarted + activeSecsLeft.length <= 0) return undefined
 
+  // Canaries go alone, so each one that has not started takes its whole time.
   const canariesLeftCount = Math.max(0, Math.min(canaries, lanes.length) - times.doneNodeCount)
   const alone = Math.max(0, canariesLeftCount - activeSecsLeft.length)
-  const soakSeconds = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : plannedSoakSeconds
+
+  // The soak begins when the last canary finishes.
   const elapsedSoakSeconds = canariesLeftCount > 0 ? 0 : (nowMs - times.lastFinishMs) / 1000
+  const soakSecondsLeft = Math.max(0, getPendingSoakSeconds(part, times) - elapsedSoakSeconds)
+
+  // The other nodes overlap. A node in progress counts as the share of its time that is left.
   const activeNodesLeft = secsPerNode > 0 ? activeSecsLeft.reduce((sum, left) => sum + left, 0) / secsPerNode : 0
   const nodesLeft = unstarted - alone + activeNodesLeft
   const turns = Math.max(countTurns(part, times.timedCount + alone, nodesLeft), countBottleneckTurns(part, nodesLeft))
-  const overlapSecs = turns * secsPerNode
-  return alone * secsPerNode + Math.max(0, soakSeconds - elapsedSoakSeconds) + Math.max(overlapSecs, ...activeSecsLeft)
+
+  return alone * secsPerNode + soakSecondsLeft + Math.max(turns * secsPerNode, ...activeSecsLeft)
+}
+
+function getPendingSoakSeconds({ lanes, canaries, soak }: RollingPart, { hasSoaked }: RollingTimes): number {
+  if (canaries === 0 || hasSoaked) return 0
+  // A soak protects the nodes after the canaries, so there is none without such nodes.
+  if (lanes.length <= canaries) return 0
+  return soak
 }
