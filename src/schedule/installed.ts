@@ -28,3 +28,13 @@ export async function findInstalledSchedules(clusterName: string): Promise<reado
 
 export const getScheduleMetadata = ({ files }: InstalledSchedule): ScheduleMetadata | undefined =>
   files.flatMap(({ seen }) => ('metadata' in seen && seen.metadata ? [seen.metadata] : [])).at(0)
+
+/** Returns what the installed command says about the upkeep, or undefined if it does none. */
+export function getInstalledUpkeep({
+  files,
+}: InstalledSchedule): { readonly unprunedStores: readonly string[] } | undefined {
+  const texts = files.map(({ seen }) => ('text' in seen ? seen.text : ''))
+  const flags = /^[^#\n].* --upkeep\b(.*)$/m.exec(texts.join('\n'))?.[1]
+  if (flags === undefined) return undefined
+  return { unprunedStores: [...flags.matchAll(/--no-prune-in (\S+)/g)].map(([, name = '']) => name) }
+}

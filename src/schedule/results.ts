@@ -4,19 +4,18 @@ import { stat } from 'node:fs/promises'
 import { errorMessage } from '../base/errors.ts'
 import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
 import {
-  type Attempt,
   getLastBackupRecordPath,
   type LastBackupRecord,
   readLastScheduledBackup,
 } from '../runs/backup-command/record.ts'
 import { readUpkeepRecord, type UpkeepRecord } from '../runs/backup-command/upkeep-record.ts'
-import { getScheduleMetadata, type InstalledSchedule } from './installed.ts'
+import { getInstalledUpkeep, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import { getInstalledStateHome } from './state-home.ts'
 
 export interface ScheduleResults {
   /** When the schedule's files were last written. */
   readonly since: Date
-  /** Null if the schedule has not run since then. */
+  /** Null if the schedule has not run yet. */
   readonly last: LastBackup | { readonly trouble: string } | null
   readonly upkeep: UpkeepRecord['attempts']
 }
@@ -39,25 +38,23 @@ export async function readScheduleResults(
   if (!facts) return undefined
   const since = await getLastWriteTime(schedule)
   const environment = getStateEnvironment(schedule)
-  const isOfThisSchedule = (attempt: Attempt) => wasAtWorkAfter(attempt, since, now)
 
   try {
     const last = await lookUpLastBackup(getLastBackupRecordPath(environment, facts.cluster), facts.id, now)
-    const { attempts = {} } = (await readUpkeepRecord(environment, { name: facts.cluster, id: facts.id })) ?? {}
+    const upkeep = await readUpkeepRecord(environment, { name: facts.cluster, id: facts.id })
     return {
       since,
-      last: last && isOfThisSchedule(last.record) ? last : null,
-      upkeep: Object.fromEntries(Object.entries(attempts).filter(([, attempt]) => isOfThisSchedule(attempt))),
+      last: last && !mayBeByHand(last.record, since) ? last : null,
+      upkeep: upkeep && getInstalledUpkeep(schedule) ? upkeep.attempts : {},
     }
   } catch (error) {
     return { since, last: { trouble: errorMessage(error) }, upkeep: {} }
   }
 }
 
-function wasAtWorkAfter(attempt: Attempt, time: Date, now: Date): boolean {
-  if (attempt.ended) return new Date(attempt.ended.at) >= time
-  return getPreviousBackupState(attempt, now).kind !== 'killed' || new Date(attempt.started) >= time
-}
+/** Releases before 0.11 did not record who started a backup. One from before the schedule is not taken for its own. */
+const mayBeByHand = ({ isScheduled, ended }: LastBackupRecord, installedAt: Date): boolean =>
+  isScheduled === undefined && ended !== null && new Date(ended.at) < installedAt
 
 async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date): Promise<LastBackup | undefined> {
   const record = await readLastScheduledBackup(recordPath, clusterId)

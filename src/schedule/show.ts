@@ -16,10 +16,11 @@ import {
 import { computeStaggerSeconds } from '../runs/backup-command/options.ts'
 import type { PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
 import type { Attempt, LastBackupRecord } from '../runs/backup-command/record.ts'
-import type { UpkeepRecord } from '../runs/backup-command/upkeep-record.ts'
+import { findUpkeepFailure, type UpkeepRecord } from '../runs/backup-command/upkeep-record.ts'
 import { isCronDaemonRunning, noCronDaemon } from './cron-daemon.ts'
+import { describeUpkeep } from './describe-upkeep.ts'
 import { getScheduleUnitName } from './files.ts'
-import { getScheduleMetadata, type InstalledSchedule } from './installed.ts'
+import { getInstalledUpkeep, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 import { describeOtherSchedule, findSchedulesByOwner, renameClusterSuggestion } from './owner.ts'
 import { getStateEnvironment, readScheduleResults } from './results.ts'
@@ -41,6 +42,8 @@ export interface ScheduleReport {
     readonly files: readonly { readonly path: string; readonly is: string }[]
     readonly facts: ScheduleMetadata | undefined
     readonly next: readonly string[]
+    /** What it does after a backup, in words. */
+    readonly afterwards: string
   }[]
   /** The record of the schedule's last backup: null if there was none, or `trouble` if the record can't be read. */
   readonly last: LastBackupRecord | null | { readonly trouble: string }
@@ -99,6 +102,7 @@ export async function buildScheduleReport(
         files: schedule.files.map(({ path, seen }) => ({ path, is: seen.kind })),
         facts: metadata,
         next: nextStartTimes,
+        afterwards: describeInstalledUpkeep(clusterFile, schedule),
       }
     }),
     last: last && 'record' in last ? last.record : last,
@@ -108,6 +112,12 @@ export async function buildScheduleReport(
     problems: problems.map(({ what }) => what),
     next: uniqueSuggestions(problems.map(({ next }) => next)),
   }
+}
+
+function describeInstalledUpkeep(clusterFile: ClusterFile, schedule: InstalledSchedule): string {
+  const upkeep = getInstalledUpkeep(schedule)
+  if (!upkeep) return 'None. To have it prune and verify, install the schedule again.'
+  return describeUpkeep(clusterFile, upkeep.unprunedStores).replaceAll(/\s+/g, ' ')
 }
 
 function nothingScheduled(clusterName: string, otherSchedule: InstalledSchedule | undefined): ScheduleProblem {
@@ -168,9 +178,10 @@ export function formatScheduleReport(
   }: ScheduleReport,
   now: Date,
 ): string {
-  const scheduleLines = installedSchedules.flatMap(({ system, files, facts, next: starts }) => [
+  const scheduleLines = installedSchedules.flatMap(({ system, files, facts, next: starts, afterwards }) => [
     labelled('By', `${system}: ${files.map(({ path, is }) => `${path} (${fileStateLabels[is] ?? is})`).join(', ')}`),
     ...(facts ? [labelled('When', `${facts.cron}${formatJitter(facts)}, as ${facts.user}`)] : []),
+    labelled('Upkeep', afterwards),
     ...(starts.length > 0 ? [labelled('Next', starts.map(time => formatLocalTime(new Date(time))).join(', '))] : []),
   ])
   return [
@@ -224,10 +235,11 @@ function formatLastBackup(lastBackup: ScheduleReport['last'], lastState: Schedul
   return codeName === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${codeName} (exit ${exit}): ${what}`
 }
 
-function formatUpkeep({ started, ended }: Attempt, now: Date): string {
+function formatUpkeep(attempt: Attempt, now: Date): string {
+  const { started, ended } = attempt
   const startedText = `started ${formatAge(started, now)} ago`
-  if (!ended) return `${startedText}; it has not ended`
-  return `${startedText}: ${ended.exit === 0 ? ended.what : 'failed'}`
+  if (findUpkeepFailure(attempt, now) !== undefined) return `${startedText}: failed`
+  return ended ? `${startedText}: ${ended.what}` : `${startedText}; running`
 }
 
 function formatNewestBackup(newestBackupLookup: NewestBackupLookup, now: Date): string {

@@ -17,8 +17,8 @@ const upkeepSchema = z.object({
   day: z.iso.date(),
   /** A task that was not due that day is missing. */
   attempts: z.partialRecord(z.enum(upkeepTasks), attemptSchema),
-  /** When this host has verified each backup, by the store's location and the backup's name. */
-  verified: z.record(z.string(), z.record(z.string(), z.iso.datetime())),
+  /** This host's last verification of each backup, by the store's location and the backup's name. */
+  verified: z.record(z.string(), z.record(z.string(), z.object({ at: z.iso.datetime(), isDamaged: z.boolean() }))),
 })
 export type UpkeepRecord = z.output<typeof upkeepSchema>
 

@@ -11,6 +11,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getStoreName, runInEveryStore } from '../../cluster/context/stores.ts'
 import { readProcessStart } from '../../cluster/lock/process-alive.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
+import { onSignalOutsideRun } from '../interruption.ts'
 import { type UpkeepTask, upkeepTaskNouns } from '../notify/backup-notice.ts'
 import { notifyOfUpkeepFailure } from '../notify/upkeep-notice.ts'
 import { pruneStore } from './prune.ts'
@@ -28,12 +29,15 @@ export interface UpkeepRequest {
   readonly print: (text: string) => void
 }
 
-/** Does the upkeep, unless it was done that day. A failure is printed, recorded and sent, and never thrown. */
-export async function doUpkeepIfDue(request: UpkeepRequest): Promise<void> {
+/**
+ * Does the upkeep, unless it was done that day. A failure is printed, recorded and sent, and never thrown.
+ * After `interrupted` the caller must end the process, because a task may still be at work.
+ */
+export async function doUpkeepIfDue(request: UpkeepRequest): Promise<'ended' | 'interrupted'> {
   const { file, environment, backupStart } = request
   const day = getLocalDay(backupStart)
   const before = await readUpkeepRecord(environment, file.cluster).catch(() => undefined)
-  if (before?.day === day) return
+  if (before?.day === day) return 'ended'
 
   const record: UpkeepRecord = {
     format: 'dcosctl-last-upkeep',
@@ -45,12 +49,14 @@ export async function doUpkeepIfDue(request: UpkeepRequest): Promise<void> {
   }
   const prunedStores = listPrunedStores(file, request.unprunedStores)
   if (prunedStores.length > 0) await attemptTask('prune', request, record, ctx => prune(ctx, prunedStores))
-  if (record.attempts.prune?.ended?.code === 'INTERRUPTED') return
+  if (record.attempts.prune?.ended?.code === 'INTERRUPTED') return 'interrupted'
   if (file.schedule.verify) await attemptTask('verify', request, record, ctx => verify(ctx, record.verified))
+  if (record.attempts.verify?.ended?.code === 'INTERRUPTED') return 'interrupted'
 
   // A task that was switched off must not leave its last failure behind.
   const isAllSwitchedOff = Object.keys(record.attempts).length === 0
   if (before && isAllSwitchedOff) await save({ ...record, day: before.day }, request)
+  return 'ended'
 }
 
 /** Goes by the date's own fields, because Temporal refuses some values of TZ, such as an empty one. */
@@ -74,7 +80,7 @@ async function attemptTask(
   await save(record, request)
 
   try {
-    const what = await withClusterFromFile(request.file, work, request.environment)
+    const what = await unlessInterrupted(withClusterFromFile(request.file, work, request.environment))
     attempt.ended = { at: new Date().toISOString(), exit: 0, code: 'DONE', what }
   } catch (cause) {
     const error = explainFailure(task, toUserFacingError(cause), request.file)
@@ -83,6 +89,13 @@ async function attemptTask(
     await report(task, error, request)
   }
   await save(record, request)
+}
+
+/** Rejects on a signal that no run handles, which would otherwise end the process without a word. */
+function unlessInterrupted<T>(work: Promise<T>): Promise<T> {
+  const { promise: interruption, reject } = Promise.withResolvers<never>()
+  const stopListening = onSignalOutsideRun(reason => reject(new DcosctlError('INTERRUPTED', { what: `${reason}.` })))
+  return Promise.race([work, interruption]).finally(stopListening)
 }
 
 const save = (record: UpkeepRecord, { file, environment, print }: UpkeepRequest): Promise<void> =>
@@ -105,13 +118,17 @@ async function verify(ctx: ClusterContext, verified: UpkeepRecord['verified']): 
   const { error } = await runInEveryStore(ctx, undefined, async storeCtx => {
     const { where } = await storeCtx.store()
     const result = await verifyStalestBackup(storeCtx, verified[where] ?? {})
-    verified[where] = result.localTimes
+    verified[where] = result.local
     if (result.backup !== undefined) checkedBackups.add(result.backup)
     return { text: '', json: {}, error: result.error }
   })
   if (error) throw error
-  return checkedBackups.size > 0 ? `no damage in ${formatFullList([...checkedBackups])}` : 'there was no backup'
+  return checkedBackups.size > 0
+    ? `no damage in ${formatFullList([...checkedBackups])}`
+    : 'there was no backup to check'
 }
+
+const leaveOutPruneSuggestion = 'if the key may no longer delete, install the schedule again: that leaves the prune out'
 
 function explainFailure(task: UpkeepTask, failure: Error, { cluster }: ClusterFile): DcosctlError {
   const { code, what, state, next } = describeFailure(failure)
@@ -121,7 +138,7 @@ function explainFailure(task: UpkeepTask, failure: Error, { cluster }: ClusterFi
       ...what.split('\n'),
     ],
     state: state?.split('\n') ?? [],
-    next,
+    next: task === 'prune' && code === 'FAILED' ? [...next, leaveOutPruneSuggestion] : next,
   })
 }
 

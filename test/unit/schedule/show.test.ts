@@ -35,7 +35,7 @@ const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
 const at = (day: number, hour: number, minute = 0): Date => new Date(2026, 10, day, hour, minute)
 
 /** A host with a schedule whose file was written on the 20th of November at noon. */
-async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } = {}) {
+async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12), flags = '--upkeep' } = {}) {
   const folder = scratch()
   const [path, config, directory] = ['dcosctl-lab', 'lab.yaml', 'backups'].map(name => join(folder, name))
   if (!path || !config || !directory) throw new Error('three names make three paths')
@@ -52,7 +52,7 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     launcher: process.execPath,
     config,
   }
-  writeFileSync(path, addChecksumAndMetadataHeader(facts, 'a line\n'))
+  writeFileSync(path, addChecksumAndMetadataHeader(facts, `dcosctl backup ${flags}\n`))
   utimesSync(path, written, written)
   const file = clusterFileSchema.parse({
     cluster,
@@ -264,7 +264,31 @@ test("the record of an earlier release counts as the schedule's, also after a ba
   expect(await problems(at(21, 12))).toEqual([])
 })
 
-test('what has ended before the schedule was installed is not its result', async () => {
+test('a failure stays when the schedule is changed', async () => {
+  const { problems, last, upkeep } = await host({ written: at(21, 9) })
+  await last({ ended: endedOn(21, 2, 4) })
+  await upkeep({ prune: { started: at(21, 2).toISOString(), process: null, ended: endedOn(21, 2, 4) } })
+
+  expect(await problems(at(21, 12))).toEqual([
+    'the last prune failed: The store is away',
+    'the last backup failed (FAILED, exit 4)',
+  ])
+})
+
+test.each([
+  ['--quiet', /^Upkeep +None\. To have it prune and verify, install/m, []],
+  ['--upkeep --no-prune-in main', /^Upkeep +It never prunes the store/m, ['the last prune failed: The store is away']],
+])('a schedule with %s says what it leaves out', async (flags, line, problems) => {
+  const { report, upkeep } = await host({ flags })
+  await upkeep({ prune: { started: at(20, 2).toISOString(), process: null, ended: endedOn(20, 2, 4) } })
+
+  const seen = await report(at(20, 13))
+
+  expect(formatScheduleReport(seen, at(20, 13))).toMatch(line)
+  expect(seen.problems).toEqual(problems)
+})
+
+test('what an earlier release has ended before the schedule was installed is not its result', async () => {
   const { report, recordOfEarlierRelease } = await host()
   recordOfEarlierRelease({ ...taken, ended: endedOn(20, 9) })
 

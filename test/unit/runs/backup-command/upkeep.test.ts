@@ -106,6 +106,44 @@ describe('the upkeep', unless(ensembleUnavailable), () => {
 
     expect(await nextNight(site)).toEqual(silent)
     expect(readRecord(site).attempts.verify.ended.what).toBe(`no damage in ${second}`)
+    expect(night.stderr).toContain(`dcosctl backup remove ${oldest}`)
+  })
+
+  test('reports damage only once, although the backup stays the stalest', async () => {
+    const site = await openSite()
+    await site.start('backup')
+    writeFileSync(site.path(`store/zk/${listBackups(site)[0]}/manifest.json`), '{')
+    expect((await site.night()).stderr).toContain('is damaged')
+
+    expect(await nextNight(site)).toEqual(silent)
+  })
+
+  test('leaves the metrics of a backup by hand once it is no longer done', async () => {
+    const site = await openSite()
+    await site.night()
+    await site.start('backup')
+    expect(site.metric('last_prune_failed')).toBe(0)
+
+    writeFileSync(recordPath(site), JSON.stringify({ ...readRecord(site), day: '2001-01-01' }))
+    await site.start('backup')
+    expect(site.metric('last_prune_failed')).toBeNaN()
+  })
+
+  test('reports a SIGTERM as its own failure', async () => {
+    const site = await openSite({})
+    const double = await useLockedBucket(site)
+    const { run } = JSON.parse((await site.start('backup', '--json')).stdout)
+    // Only the verification reads the checksums of the earlier backup.
+    const { promise: isHeld, resolve: held } = Promise.withResolvers<void>()
+    double.inject({ fault: { name: 'hold', at: 'before', held }, on: 'GetObject', key: `${run}/SHA256SUMS` })
+
+    const night = site.night()
+    await isHeld
+    night.child.kill('SIGTERM')
+
+    expect(await night).toMatchObject({ exit: 0, stderr: expect.stringContaining('SIGTERM') })
+    expect(listEvents(site)).toContain('verify-failed')
+    expect([site.metric('last_failed'), site.metric('last_verify_failed')]).toEqual([0, 1])
   })
 
   test('comes back to an old backup although a new one is added each night', async () => {
