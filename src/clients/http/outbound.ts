@@ -1,5 +1,5 @@
 // Sends a request to a server outside the cluster, through a proxy if the environment names one, and past the proxy
-// if that fails. Node's own `proxyEnv` needs 22.21, and gives up where the proxy fails.
+// if that fails. Node's own `proxyEnv` gives up where the proxy fails.
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { Secret } from '../../base/secret.ts'
