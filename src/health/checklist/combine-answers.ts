@@ -6,7 +6,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { HealthFinding } from './health-check.ts'
+import type { HealthCheckResult, HealthFinding } from './health-check.ts'
 import type { PerNodeResult } from './health-check-data.ts'
 
 interface FindingTexts {
@@ -86,7 +86,33 @@ export function evaluateRespondingNodes<T>(
     return { passed: false, ...unknownField, observed: noAnswerText, expected: 'an answer', suggestion: noAnswerRemedy }
   }
   const messageIfHealthy = firstFailedAnswer ? `${observed}; no answer from ${formatNodes(failedAnswers)}` : observed
-  return combineNodeAnswers(successfulAnswers, { observed: messageIfHealthy, expected, suggestion }, findProblem)
+  const finding = combineNodeAnswers(
+    successfulAnswers,
+    { observed: messageIfHealthy, expected, suggestion },
+    findProblem,
+  )
+  return withSilentNodes(
+    finding,
+    failedAnswers.map(({ node }) => node),
+  )
+}
+
+export function withSilentNodes(finding: HealthFinding, silentNodes: readonly NodeName[]): HealthFinding {
+  return finding.passed && silentNodes.length > 0 ? { ...finding, silentNodes } : finding
+}
+
+/** Makes a result unknown that has passed only on the nodes that answered. Other checks give the error for the rest. */
+export function failIfPartial(result: HealthCheckResult): HealthCheckResult {
+  if (!result.healthy || !result.silentNodes) return result
+  return {
+    ...result,
+    healthy: false,
+    unknown: true,
+    severity: result.severity === 'error' ? 'warning' : result.severity,
+    observed: `no answer from ${formatShortList(result.silentNodes)}`,
+    expected: 'an answer from every node',
+    next: [suggest`see why:  dcosctl status`],
+  }
 }
 
 /** What a check has not seen of the agents. */

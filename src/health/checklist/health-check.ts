@@ -2,7 +2,7 @@
 
 import type { Severity } from '../../base/findings.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
-import type { CheckVerdict } from '../../plan/types.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-data.ts'
 
 type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
@@ -12,6 +12,8 @@ export type HealthFinding = CheckVerdict & {
   readonly severity?: Severity
   /** A fix of several steps. It replaces `suggestion`. */
   readonly next?: readonly Suggestion[]
+  /** Set if the check has passed only on the other nodes, because these did not answer. */
+  readonly silentNodes?: readonly NodeName[]
 }
 
 export interface HealthCheck {
@@ -51,6 +53,8 @@ export interface HealthCheckResult extends Omit<CheckVerdict, 'passed' | 'sugges
   readonly healthy: boolean
   /** The steps of the suggested fix. */
   readonly next: readonly Suggestion[]
+  /** Set if the check has passed only on the other nodes, because these did not answer. */
+  readonly silentNodes?: readonly NodeName[]
   /** The id of the cause that explains the failure. */
   readonly cause?: string
   readonly source: string

@@ -21,6 +21,7 @@ import type { reportWhetherUpgradeCanStart } from '../../runs/before-upgrade.ts'
 import { toCheckCommandJson } from '../json.ts'
 import { getHealthStrategyForClusterKind } from '../strategy.ts'
 import { askHealthChecks, waitBeforeRecheck } from './ask-in-parallel.ts'
+import { failIfPartial } from './combine-answers.ts'
 import { type CheckFindings, type CheckReportFormat, formatCheckReport } from './format-report.ts'
 import { failedChecksError } from './format-results.ts'
 import type { CheckHistory, HealthCheck, HealthCheckResult } from './health-check.ts'
@@ -122,17 +123,19 @@ async function collectFindings(
     ? await runChecksWithDiagnosis(ctx, runnable, executeChecks)
     : { checks: await executeChecks(runnable), causes: [] }
 
-  const isLossOptional = mayLeaveOutLosses(chosenResults, flags)
+  const isBrief = showsFailureToPerson(chosenResults, flags)
   const unlessSlow = <T>(pending: Promise<readonly T[]> | readonly T[]) =>
-    isLossOptional ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
+    isBrief ? Promise.race([pending, pause(1000, [], { ref: false })]) : pending
   const [lossResults, silentLosses, quorumGauges] = await Promise.all([
     unlessSlow(pendingLossResults ?? []),
     unlessSlow(pendingSilentLosses),
     pendingQuorumGauges,
   ])
 
-  const shownLossResults = isLossOptional ? lossResults.filter(({ unknown }) => !unknown) : lossResults
-  return { results: [...chosenResults, ...shownLossResults], causes, silentLosses, quorumGauges, gauges }
+  const results = isBrief
+    ? [...chosenResults, ...lossResults.filter(({ unknown }) => !unknown)]
+    : [...chosenResults.map(failIfPartial), ...lossResults]
+  return { results, causes, silentLosses, quorumGauges, gauges }
 }
 
 /** The list `gauges` is still empty here: the checks fill it while they run. */
@@ -145,9 +148,9 @@ async function loadHistoryAndGauges(
   return { history, gauges: [] }
 }
 
-/** A person who has a failure to look at need not wait for the store. */
-function mayLeaveOutLosses(results: readonly HealthCheckResult[], { format, isJson }: CheckFlags): boolean {
-  // A script would take a check that is left out for passed.
+/** A person who has a failure to look at need not wait for the store, nor read of a silent node in every check. */
+function showsFailureToPerson(results: readonly HealthCheckResult[], { format, isJson }: CheckFlags): boolean {
+  // A script would take a check that is left out or partial for passed.
   if (format !== 'text' || isJson) return false
   return results.some(({ healthy, severity }) => !healthy && severity === 'error')
 }

@@ -11,7 +11,12 @@ import { judgeElection } from '../../cluster/gates/masters-can-lead.ts'
 import { findUnitProblems, isUnitWanted } from '../../cluster/host/other-units.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { evaluateRespondingNodes, getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
+import {
+  evaluateRespondingNodes,
+  getSuccessfulAnswerValues,
+  withAgentGaps,
+  withSilentNodes,
+} from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
 
@@ -40,7 +45,10 @@ const mastersCanLeadHealthCheck: HealthCheck = {
       }
     const silentAgents = survey.agents.filter(agent => survey.errors.has(agent))
     const finding = withAgentGaps({ ...electionVerdict, ...(next && { next }) }, { silentAgents }, 'error')
-    return finding.passed && isPartial ? { ...finding, passed: false, unknown: true, severity: 'note' } : finding
+    if (finding.passed && isPartial) return { ...finding, passed: false, unknown: true, severity: 'note' }
+
+    const silentMasters = masters.filter(master => survey.errors.has(master))
+    return withSilentNodes(finding, silentMasters)
   },
 }
 

@@ -55,6 +55,7 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
           passed: true,
           observed: `no difference between ${formatFullList(agreeingMemberNames)}; ${noAnswerText}`,
           expected,
+          silentNodes,
         }
       : { ...finding, severity: 'note', observed: `can't tell: ${noAnswerText}` }
   },
