@@ -4,7 +4,7 @@
 import type { Suggestion } from '../base/text/suggestion.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
-import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
+import { startAgentLoginsInBackground } from '../cluster/discovery/mesos/sample-agents.ts'
 import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
 import type { addPrometheusGaugeCollection } from './checklist/gauges.ts'
 import type { CheckHistory, HealthCheckResult } from './checklist/health-check.ts'

@@ -4,7 +4,7 @@ import { errorMessage, findErrorSuggestion, refusedError } from '../base/errors.
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
+import { findNewestBackup } from '../cluster/discovery/store/newest-backup.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import type { RunState } from '../engine/state.ts'

@@ -4,7 +4,7 @@ import { type DcosctlError, errorMessage, refusedError } from '../base/errors.ts
 import { suggest } from '../base/text/suggestion.ts'
 import { formatUserAtHost, whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { refuseIfSettingsChanged } from '../cluster/discovery/changed-settings.ts'
+import { refuseIfSettingsChanged } from '../cluster/discovery/zookeeper/changed-settings.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { isSameProcessAlive } from '../cluster/lock/process-alive.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'

@@ -7,7 +7,7 @@ import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { ZookeeperSession } from '../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { describeClockSkew, getSkewCorrectedBackupTime } from '../cluster/discovery/backup-time.ts'
+import { describeClockSkew, getSkewCorrectedBackupTime } from '../cluster/discovery/store/backup-time.ts'
 import {
   type AcquiredLock,
   lockForChanges,

@@ -12,7 +12,7 @@ const outsideTheCluster = [
   'src/cluster/dcos/scripts/install-dcos.sh: curl -fsSL --max-time 300 -o "$folder/dcos_install.sh"',
   'src/cluster/dcos/scripts/node-upgrade-script.sh: curl -fsSL --retry 5',
   'src/cluster/dcos/upgrade-script.ts: curl -fsSL --max-time 50 "$1"',
-  'src/cluster/gates/hosts-ready.ts: curl -fsI',
+  'src/cluster/gates/nodes/hosts-ready.ts: curl -fsI',
   'src/operations/upgrade/find-script.ts: curl -fsI',
   'src/operations/upgrade/scripts/rehearse.sh: curl -fsSIL --max-time 30 --url "$url/packages/',
   'src/store/s3-errors.ts: curl -v',

@@ -6,7 +6,10 @@ import { formatSubtreeChanges } from '../../src/backup/diff/diff-text.ts'
 import { DcosctlError } from '../../src/base/errors.ts'
 import { shellQuote } from '../../src/base/text/shell-quote.ts'
 import { loadClusterFile } from '../../src/cluster/config/load.ts'
-import { describeUnreachableAgent, suggestForgettingAgent } from '../../src/cluster/discovery/unreachable-agents.ts'
+import {
+  describeUnreachableAgent,
+  suggestForgettingAgent,
+} from '../../src/cluster/discovery/mesos/unreachable-agents.ts'
 import { parseLockRecord } from '../../src/cluster/lock/zookeeper/format.ts'
 import { verdictOf } from '../unit/cluster/gates/verdict.ts'
 import { fakeContext } from '../utils/fake-world.ts'

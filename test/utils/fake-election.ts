@@ -1,4 +1,4 @@
-// What a fake node prints for the scripts of src/cluster/discovery/election-survey.ts.
+// What a fake node prints for the scripts of src/cluster/discovery/nodes/election-survey.ts.
 import type { FakeNode } from './fake-node.ts'
 
 const hexPort = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0')

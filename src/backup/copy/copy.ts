@@ -16,8 +16,11 @@ import {
   listStoreNames,
   suggestInStore,
 } from '../../cluster/context/stores.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
-import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from '../../cluster/discovery/written-backups.ts'
+import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
+import {
+  readWrittenBackupsStateFile,
+  updateWrittenBackupsStateFile,
+} from '../../cluster/discovery/store/written-backups.ts'
 import { isSuspect } from '../../store/assessment.ts'
 import { type AssessedBackup, type BackupListing, lostManifestReason } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'

@@ -12,12 +12,12 @@ import {
   suggestInStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
 import {
   findBackupWrittenByOlderDcosctl,
   readWrittenBackupsStateFile,
   updateWrittenBackupsStateFile,
-} from '../../cluster/discovery/written-backups.ts'
+} from '../../cluster/discovery/store/written-backups.ts'
 import { getBackupFolder, hasRemains } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'

@@ -13,18 +13,18 @@ import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ContextCache } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
-import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
-import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { withSurvey } from '../../cluster/discovery/request-cache.ts'
+import { getSkewCorrectedBackupTime } from '../../cluster/discovery/store/backup-time.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/zookeeper/compare-members.ts'
 import {
   isTlsRefused,
   probeQuorumAndReadOnlyMode,
   type QuorumStatus,
   readMemberZxidsFromDisk,
-} from '../../cluster/discovery/zookeeper-on-disk.ts'
-import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
+} from '../../cluster/discovery/zookeeper/zookeeper-on-disk.ts'
+import { loginToAnyMaster } from '../../cluster/discovery/zookeeper/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
 import { findWhyDisksCannotBeLocked, findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'

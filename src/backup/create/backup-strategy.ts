@@ -14,7 +14,6 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import {
   catchTransientOutage,
@@ -22,10 +21,11 @@ import {
   excludeUnavailableMasters,
   type WaitingCallback,
 } from '../../cluster/discovery/discover-in-outage.ts'
-import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { isTransientOutage, NoLeaderError } from '../../cluster/discovery/outage.ts'
-import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/zookeeper/compare-members.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/zookeeper/ensemble.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/zookeeper/top-znodes.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'

@@ -5,8 +5,11 @@ import type { Json } from '../../base/same-json.ts'
 import { prefixSuggestion, toSuggestionValue } from '../../base/text/suggestion.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { compareMembersZnodeByZnode, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
-import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
+import {
+  compareMembersZnodeByZnode,
+  compareMemberZnodeCounts,
+} from '../../cluster/discovery/zookeeper/compare-members.ts'
+import { isKnownDiverged } from '../../cluster/discovery/zookeeper/diverged-members.ts'
 import type { PlannedBackupObject } from '../../plan/actions/backup.ts'
 import type { ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
 import {

@@ -3,7 +3,7 @@
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
-import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
+import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos/mesos-data.ts'
 import { streamSavedLogsScript } from '../../formats/replicated-log/hot-copy.ts'
 import { streamSavedZookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import type { ServiceStoppedForBackup } from '../../plan/actions/backup.ts'

@@ -9,8 +9,8 @@ import { type AgentSubnets, fetchOverlaySubnets } from '../../clients/mesos/over
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { oncePerContext } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
-import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos/mesos-data.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   decodeLogArchive,
   maxLogArchiveBytes,

@@ -4,15 +4,15 @@
 import { OperationError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
-import { checkMemberFiles, type FilesVerdict, smallCopyBytes } from '../../cluster/discovery/member-files.ts'
-import { NoFirstFileError, streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
+import { isKnownDiverged } from '../../cluster/discovery/zookeeper/diverged-members.ts'
+import { checkMemberFiles, type FilesVerdict, smallCopyBytes } from '../../cluster/discovery/zookeeper/member-files.ts'
+import { NoFirstFileError, streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper/zookeeper-copy.ts'
 import {
   describeWhetherZxidWasCommitted,
   isTlsRefused,
   probeQuorum,
-} from '../../cluster/discovery/zookeeper-on-disk.ts'
-import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+} from '../../cluster/discovery/zookeeper/zookeeper-on-disk.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { minZxid } from '../../formats/zookeeper/choose-files.ts'
 import { formatDamageNotes, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZookeeperArchiveSummary } from '../../formats/zookeeper/decode-archive.ts'

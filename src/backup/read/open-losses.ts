@@ -5,7 +5,7 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type LiveSize, measureLivePart } from '../../cluster/discovery/live-sizes.ts'
-import { findNormalSizesInStores } from '../../cluster/discovery/newest-backup.ts'
+import { findNormalSizesInStores } from '../../cluster/discovery/store/newest-backup.ts'
 import type { HasClusterKind } from '../../plan/facts/cluster-kind.ts'
 import {
   type CountedPart,

@@ -1,6 +1,6 @@
 // Finds the masters' DC/OS versions, for commands that need only the store.
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
+import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/nodes/dcos-versions.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 
 /** Returns the versions that the masters run, or an empty list if none answers within a few seconds. */

@@ -3,7 +3,7 @@
 import { DcosctlError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
 import { getBackupFolder, hasRemains } from '../../store/backup-folder.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { readManifest } from '../../store/read-manifest.ts'

@@ -15,11 +15,11 @@ import type {
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { discoverComponentsToBackUp } from './components.ts'
+import { discoverComponentsToBackUp } from './dcos-services/components.ts'
 import { findLeadersByMaster } from './leaders.ts'
-import { findMarathonLeader } from './marathon.ts'
-import { discoverAgents } from './mesos-leader.ts'
-import { fetchNodeStatus, fetchNodeVersion, maxNodeStatusAgeForPlanningMs } from './node.ts'
+import { findMarathonLeader } from './marathon/marathon.ts'
+import { discoverAgents } from './mesos/mesos-leader.ts'
+import { fetchNodeStatus, fetchNodeVersion, maxNodeStatusAgeForPlanningMs } from './nodes/node.ts'
 import { NoLeaderError } from './outage.ts'
 
 /**

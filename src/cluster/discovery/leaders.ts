@@ -8,9 +8,9 @@ import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
-import { fetchMarathonInfoFromNode } from './marathon.ts'
-import { getMasterHealth } from './master-health.ts'
-import { fetchZookeeperState } from './zookeeper-server.ts'
+import { fetchMarathonInfoFromNode } from './marathon/marathon.ts'
+import { getMasterHealth } from './mesos/master-health.ts'
+import { fetchZookeeperState } from './zookeeper/zookeeper-server.ts'
 
 /**
  * Returns the services that each master leads.

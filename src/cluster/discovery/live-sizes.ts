@@ -12,11 +12,11 @@ import type { NormalSizes } from '../../store/normal-size.ts'
 import { isCounted } from '../../store/unit-loss.ts'
 import { getChroot } from '../config/connect.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { findMarathonLeader } from './marathon.ts'
-import { findMetronomeLeader } from './metronome.ts'
-import { addUninstalledServices } from './uninstalled-services.ts'
-import { withBatchClient } from './zookeeper-batch-client.ts'
-import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper-server.ts'
+import { findMarathonLeader } from './marathon/marathon.ts'
+import { findMetronomeLeader } from './marathon/metronome.ts'
+import { addUninstalledServices } from './marathon/uninstalled-services.ts'
+import { withBatchClient } from './zookeeper/zookeeper-batch-client.ts'
+import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper/zookeeper-server.ts'
 
 export interface LiveSize extends PartSize {
   /** Set if a loss is neither certain nor unlikely. */

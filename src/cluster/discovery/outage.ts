@@ -18,7 +18,7 @@ import {
   SessionExpiredError,
   ZookeeperConnectionLostError,
 } from '../../clients/zookeeper/session/errors.ts'
-import { ZookeeperDownError } from './zookeeper-server.ts'
+import { ZookeeperDownError } from './zookeeper/zookeeper-server.ts'
 
 /** No instance of a service leads. An election may be under way, so retry a little later. */
 export class NoLeaderError extends DcosctlError {

@@ -7,10 +7,10 @@ import { followTasks, getServiceKey, listCrashingServices } from '../../plan/fac
 import { copyMemory, type RunMemory } from '../../plan/memory.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getLedgerSettings } from './ledger-settings.ts'
-import { tryReadinessChecks } from './readiness.ts'
-import { fetchTaskSnapshot } from './task-snapshot.ts'
-import { discoverZones } from './zones.ts'
+import { getLedgerSettings } from './marathon/ledger-settings.ts'
+import { tryReadinessChecks } from './marathon/readiness.ts'
+import { fetchTaskSnapshot } from './marathon/task-snapshot.ts'
+import { discoverZones } from './mesos/zones.ts'
 
 export interface FirstLook extends ServicesView {
   /** In seconds since 1970. */

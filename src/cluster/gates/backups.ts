@@ -12,8 +12,8 @@ import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.t
 import { suggestTrustingSigner } from '../../store/signed.ts'
 import { StoreError } from '../../store/store.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getSkewCorrectedBackupTime } from '../discovery/backup-time.ts'
-import { getBackupCatalog } from '../discovery/newest-backup.ts'
+import { getSkewCorrectedBackupTime } from '../discovery/store/backup-time.ts'
+import { getBackupCatalog } from '../discovery/store/newest-backup.ts'
 import type { GateCheck } from './checker.ts'
 
 export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ctx) => {

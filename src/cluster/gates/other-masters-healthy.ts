@@ -5,15 +5,15 @@ import { findQuorumProblemWithout, getQuorumSize } from '../../plan/facts/zookee
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.ts'
-import { restoreReplicatedLogsSuggestion } from '../discovery/lost-logs.ts'
-import { checkNoRunningSteps } from '../discovery/running-steps.ts'
-import { fetchZookeeperMembers } from '../discovery/zookeeper-members.ts'
+import { restoreReplicatedLogsSuggestion } from '../discovery/mesos/lost-logs.ts'
+import { checkNoRunningSteps } from '../discovery/nodes/running-steps.ts'
+import { fetchZookeeperMembers } from '../discovery/zookeeper/zookeeper-members.ts'
 import { type GateCheck, mayRepairNode } from './checker.ts'
 import { mergeFailures } from './every-node.ts'
-import { checkMembersHaveSameData } from './members-agree.ts'
-import { registrarRecoveredCheck } from './mesos-masters.ts'
+import { registrarRecoveredCheck } from './mesos/mesos-masters.ts'
 import { findNodeOutage } from './service-answers.ts'
-import { allServingCheck, zookeeperQuorumCheck } from './zookeeper-quorum.ts'
+import { checkMembersHaveSameData } from './zookeeper/members-agree.ts'
+import { allServingCheck, zookeeperQuorumCheck } from './zookeeper/zookeeper-quorum.ts'
 
 /**
  * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. In a retry

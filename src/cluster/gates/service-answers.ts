@@ -7,8 +7,12 @@ import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
-import { pingMarathonOnNode } from '../discovery/marathon.ts'
-import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '../discovery/zookeeper-server.ts'
+import { pingMarathonOnNode } from '../discovery/marathon/marathon.ts'
+import {
+  AwaitingQuorumError,
+  fetchZookeeperState,
+  ZookeeperDownError,
+} from '../discovery/zookeeper/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
 export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, service, answers }, ctx) => {

@@ -12,7 +12,7 @@ import type { ZookeeperSession } from '../../clients/zookeeper/session/session.t
 import type { ClusterContext } from '../context/cluster-context.ts'
 import type { ContextWithClusterFile } from '../context/cluster-kind.ts'
 import { listMastersWithShell } from '../context/kind.ts'
-import { withQuickSession } from '../discovery/zookeeper-session.ts'
+import { withQuickSession } from '../discovery/zookeeper/zookeeper-session.ts'
 import { lockZnodePaths } from './zookeeper/format.ts'
 import { readLockStateWithoutSync } from './zookeeper/lock-state.ts'
 import { listMissingLockZnodes } from './zookeeper/token.ts'

@@ -27,15 +27,15 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { getExpectedClusterId } from '../context/kind.ts'
 import { recoverSuggestion } from '../dcos/recovery-hold.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
-import { probeQuorumAndReadOnlyMode } from '../discovery/zookeeper-on-disk.ts'
-import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
+import { probeQuorumAndReadOnlyMode } from '../discovery/zookeeper/zookeeper-on-disk.ts'
+import { fetchZookeeperState } from '../discovery/zookeeper/zookeeper-server.ts'
 import {
   acquireSession,
   openSessionOrReportTunnelFailure,
   withQuickSession,
   withZookeeperSession,
-} from '../discovery/zookeeper-session.ts'
-import { ZookeeperHangsUpError } from '../discovery/zookeeper-socket.ts'
+} from '../discovery/zookeeper/zookeeper-session.ts'
+import { ZookeeperHangsUpError } from '../discovery/zookeeper/zookeeper-socket.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { refuseIfLockedOnDisks } from './disks/disk-lock.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'

@@ -3,9 +3,9 @@ import { formatCount, formatFullList, formatUtcMinute } from '../../base/text/fo
 import { splitCommand, suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
-import { findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
-import { readNodeRecords } from '../../cluster/discovery/node-records.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
+import { findNodeChanges, type NodeComparison } from '../../cluster/discovery/nodes/node-changes.ts'
+import { readNodeRecords } from '../../cluster/discovery/nodes/node-records.ts'
 import { buildFirewallRuleRemoval, describeFactChange } from '../../cluster/host/fact-changes.ts'
 import { listProcessLines } from '../../cluster/host/log-file-diagnostics.ts'
 import {

@@ -6,7 +6,7 @@ import {
   canRecoverEmptyReplicatedLogs,
   describeLostReplicatedLogs,
   restoreReplicatedLogsSuggestion,
-} from '../../cluster/discovery/lost-logs.ts'
+} from '../../cluster/discovery/mesos/lost-logs.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Symptom } from '../status/cluster-status.ts'

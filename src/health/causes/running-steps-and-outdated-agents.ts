@@ -3,7 +3,7 @@
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
-import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
+import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/nodes/running-steps.ts'
 import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
 
 export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'activeRunName'>> = {

@@ -3,7 +3,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
-import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/unreachable-agents.ts'
+import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import { logShowsCorruption, logShowsPermissionDenied } from '../../cluster/host/log-patterns.ts'
 import {
   findDivergedMembers,

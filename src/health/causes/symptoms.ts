@@ -1,5 +1,5 @@
 // Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
-import { describeDisconnectedMarathon } from '../../cluster/discovery/frameworks.ts'
+import { describeDisconnectedMarathon } from '../../cluster/discovery/mesos/frameworks.ts'
 import {
   getQueryValueIfAnswered,
   isNotRecovered,

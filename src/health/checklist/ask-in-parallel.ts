@@ -5,7 +5,7 @@ import { errorMessage, findErrorSuggestion, OperationError, truncateMessage } fr
 import { maxParallelNodes } from '../../base/parallel.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverAgents } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
 import { enableLongerResponseCaching } from '../../cluster/discovery/request-cache.ts'
 import { awaitUnlessAborted } from '../../engine/countdown.ts'

@@ -3,7 +3,7 @@
 import type { NodeCheckProblem } from '../../base/findings.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
-import { survivesRebootWanted } from '../../cluster/discovery/boot.ts'
+import { survivesRebootWanted } from '../../cluster/discovery/nodes/boot.ts'
 import {
   type AgentGaps,
   combineNodeAnswers,

@@ -1,9 +1,9 @@
 // The gauges that tell a service that has lost a server from one that has lost its quorum.
 
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
+import { getMasterHealth } from '../../cluster/discovery/mesos/master-health.ts'
 import { enableLongerResponseCaching } from '../../cluster/discovery/request-cache.ts'
-import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import type { PrometheusMetric } from '../../formats/prometheus.ts'
 import { countMesosQuorum, getMesosMasterState, type Quorum } from '../quorum.ts'
 import { isStandaloneAmongOthers } from '../status/cluster-status.ts'

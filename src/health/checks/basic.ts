@@ -3,18 +3,18 @@
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
-import { findRegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
 import {
   countRunningTasks,
   describeGhostTasks,
   findGhostTasks,
   suggestForGhostTasks,
-} from '../../cluster/discovery/ghost-tasks.ts'
-import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
-import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
-import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
+} from '../../cluster/discovery/marathon/ghost-tasks.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
+import { findRegisteredFrameworks } from '../../cluster/discovery/mesos/frameworks.ts'
+import { sampleAgents } from '../../cluster/discovery/mesos/sample-agents.ts'
+import { fetchNodeVersion } from '../../cluster/discovery/nodes/node.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
-import { compareNodeVersions } from '../../cluster/gates/installed-version.ts'
+import { compareNodeVersions } from '../../cluster/gates/nodes/installed-version.ts'
 import { withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'

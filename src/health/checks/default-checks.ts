@@ -1,7 +1,7 @@
 // The basic checks that `status` shares with `check`. It loads them without all others.
 import { formatCount } from '../../base/text/format.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
-import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/top-znodes.ts'
+import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/zookeeper/top-znodes.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'

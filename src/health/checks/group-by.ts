@@ -1,6 +1,6 @@
 // The health check of the constraint that stops all of Marathon's launches.
 
-import { judgeGroupBy } from '../../cluster/gates/group-by.ts'
+import { judgeGroupBy } from '../../cluster/gates/marathon/group-by.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
 export const groupByHasNumberHealthCheck: HealthCheck = {

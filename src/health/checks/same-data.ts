@@ -6,8 +6,8 @@ import {
   compareMemberCountsAndDigests,
   compareMembersZnodeByZnode,
   type MemberComparisonResult,
-} from '../../cluster/discovery/compare-members.ts'
-import { findStillIncomplete } from '../../cluster/discovery/incomplete-members.ts'
+} from '../../cluster/discovery/zookeeper/compare-members.ts'
+import { findStillIncomplete } from '../../cluster/discovery/zookeeper/incomplete-members.ts'
 import {
   formatDisagreement,
   formatIncompleteFiles,

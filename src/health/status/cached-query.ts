@@ -19,8 +19,8 @@ import {
   AwaitingQuorumError,
   ZookeeperDownError,
   ZookeeperUnaskableError,
-} from '../../cluster/discovery/zookeeper-server.ts'
-import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper-socket.ts'
+} from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
+import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper/zookeeper-socket.ts'
 import { UnidentifiedMachineError, WrongMachineError } from '../../cluster/host/wrong-machine.ts'
 import { StoreError } from '../../store/store.ts'
 import type { QueryFailure, QueryResult } from './cluster-status.ts'

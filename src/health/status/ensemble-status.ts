@@ -2,10 +2,10 @@
 
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../../cluster/context/kind.ts'
-import { fetchMemberFault } from '../../cluster/discovery/ensemble.ts'
+import { findRunningSteps, listMembersThatRunSteps } from '../../cluster/discovery/nodes/running-steps.ts'
 import { enableLongerResponseCaching } from '../../cluster/discovery/request-cache.ts'
-import { findRunningSteps, listMembersThatRunSteps } from '../../cluster/discovery/running-steps.ts'
-import { fetchZookeeperStateEvenIfReadOnly } from '../../cluster/discovery/zookeeper-server.ts'
+import { fetchMemberFault } from '../../cluster/discovery/zookeeper/ensemble.ts'
+import { fetchZookeeperStateEvenIfReadOnly } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { collectNodeEvidence } from '../causes/collect-evidence.ts'
 import { fullDiagnosis, startChecksForDiagnosis } from '../causes/complete-diagnosis.ts'

@@ -3,7 +3,7 @@
 import { getStoreHealthStatuses } from '../../backup/copy/store-states.ts'
 import { findLiveLosses } from '../../backup/read/open-losses.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/zookeeper/compare-members.ts'
 import { getBackupStatus, getLocalScheduleStatus } from './backup-status.ts'
 import { longMaxAgeMs, type Query, shortMaxAgeMs } from './cached-query.ts'
 import { getQueryValueIfAnswered } from './cluster-status.ts'

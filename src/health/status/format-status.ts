@@ -2,7 +2,7 @@
 
 import { formatRoughDuration } from '../../base/text/durations.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import { describeUnreachableAgent } from '../../cluster/discovery/unreachable-agents.ts'
+import { describeUnreachableAgent } from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import { describeDeactivatedAgents, describeMaintenance } from '../../plan/facts/agent-status.ts'
 import { formatCauseSuffix } from '../causes/format-causes.ts'
 import { noLoginRule } from '../causes/hosts.ts'

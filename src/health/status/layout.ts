@@ -1,6 +1,6 @@
 // The parts of the status page, for the terminal and for HTML alike.
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
-import { describeLostReplicatedLogs } from '../../cluster/discovery/lost-logs.ts'
+import { describeLostReplicatedLogs } from '../../cluster/discovery/mesos/lost-logs.ts'
 import { labelRole } from '../json.ts'
 import { formatScheduleStatus } from './backup-status.ts'
 import type { ClusterStatus, QueryResult } from './cluster-status.ts'

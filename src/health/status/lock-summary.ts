@@ -7,8 +7,8 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { describeNodeProgress } from '../../cli/progress/node-progress.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findLastBackupBefore } from '../../cluster/discovery/newest-backup.ts'
-import { runningStepsSuggestion } from '../../cluster/discovery/running-steps.ts'
+import { runningStepsSuggestion } from '../../cluster/discovery/nodes/running-steps.ts'
+import { findLastBackupBefore } from '../../cluster/discovery/store/newest-backup.ts'
 import {
   getWorkstationInfo,
   isDestructiveRestore,

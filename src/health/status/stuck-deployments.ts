@@ -3,8 +3,8 @@
 import type { MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { explainWaitingDeployments } from '../../cluster/discovery/missing-offers.ts'
-import { findLastBackupBefore } from '../../cluster/discovery/newest-backup.ts'
+import { explainWaitingDeployments } from '../../cluster/discovery/mesos/missing-offers.ts'
+import { findLastBackupBefore } from '../../cluster/discovery/store/newest-backup.ts'
 
 /** The id of the health check for stuck deployments, and its default limit in minutes, which is our own choice. */
 export const stuckDeploymentLimit = { id: 'deployments-end', usual: 15 }

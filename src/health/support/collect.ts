@@ -21,7 +21,7 @@ import {
 import { runDcosChecksScript } from '../../cluster/dcos/check-runner.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'
-import { fetchZookeeperMntrCounters } from '../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperMntrCounters } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { getJournalPath } from '../../engine/journal-file.ts'
 import { findLatestRun, getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'

@@ -9,7 +9,7 @@ import { fetchDeploymentActions, listCreatedIds } from '../../clients/marathon/d
 import { fetchDeployments, listAffectedIds, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { appDeletionLoss, toLoss } from '../../plan/losses.ts'
 import { addNotes, lossNote, stopNote } from '../../plan/notes.ts'

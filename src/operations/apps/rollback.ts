@@ -12,7 +12,7 @@ import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green
 import { getInstanceCount } from '../../clients/marathon/definition.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes, type KeyNote } from '../../plan/notes.ts'
 import { listActions } from '../../plan/types.ts'

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../base/text/durations.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { hasReadinessCheck, tryReadinessChecks } from '../../cluster/discovery/readiness.ts'
+import { hasReadinessCheck, tryReadinessChecks } from '../../cluster/discovery/marathon/readiness.ts'
 import type { FirstLook } from '../../cluster/discovery/rollout-settings.ts'
 import { type OutageQuestion, type Outages, planOutages } from '../../plan/facts/outages.ts'
 import type { Service } from '../../plan/facts/services.ts'

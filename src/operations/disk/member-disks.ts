@@ -5,7 +5,7 @@ import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { readScript } from '../../base/shell/script.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../cluster/context/kind.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { findOldMemberFiles, type MemberData } from './member-files.ts'
 import {

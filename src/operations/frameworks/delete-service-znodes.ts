@@ -3,7 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { pathToByteString } from '../../formats/zookeeper/znode-path.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { SubtreeRestoreModeAndCutoff } from '../restore/subtree/compare.ts'

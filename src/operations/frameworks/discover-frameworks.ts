@@ -5,8 +5,8 @@ import { fetchFrameworks, type MesosFramework } from '../../clients/mesos/framew
 import { fetchReservations } from '../../clients/mesos/reservations.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
-import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
-import { findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { getMasterHealth } from '../../cluster/discovery/mesos/master-health.ts'
+import { findLeadingMaster, getMesosLeaderClient } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   assignOwners,
   findRoleUsers,

@@ -10,7 +10,7 @@ import {
   type MesosResource,
 } from '../../clients/mesos/reservations.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import type { StepProbeResult } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { assertFrameworkNotInUse } from './discover-frameworks.ts'

@@ -14,9 +14,9 @@ import {
   fetchPackageUpgradeTargets,
   fetchPackageVersions,
   type PackageRelease,
-} from '../../cluster/discovery/cosmos.ts'
-import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
-import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+} from '../../cluster/discovery/dcos-services/cosmos.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
+import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/nodes/dcos-versions.ts'
 import {
   findPackageUpgrades,
   getPackageUpgradeNeedForDcos,

@@ -20,7 +20,11 @@ import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
-import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '../../cluster/discovery/cosmos.ts'
+import {
+  createCosmosClient,
+  fetchPackageRelease,
+  type PackageRelease,
+} from '../../cluster/discovery/dcos-services/cosmos.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes } from '../../plan/notes.ts'

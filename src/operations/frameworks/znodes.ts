@@ -5,7 +5,7 @@ import { type WalkedZnodeData, walkZnodeData } from '../../clients/zookeeper/wal
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { readSdkServiceIds, type SdkServiceIds } from '../../cluster/dcos/scheduler-znodes.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'

@@ -14,15 +14,15 @@ import { toAdviceWithFlags } from '../../clients/zookeeper/session/login-advice.
 import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../cluster/context/open.ts'
-import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/top-znodes.ts'
+import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/zookeeper/top-znodes.ts'
 import {
   AwaitingQuorumError,
   fetchZookeeperState,
   StrayServerError,
   ZookeeperDownError,
   ZookeeperUnaskableError,
-} from '../../cluster/discovery/zookeeper-server.ts'
-import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper-socket.ts'
+} from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
+import { ZookeeperHangsUpError } from '../../cluster/discovery/zookeeper/zookeeper-socket.ts'
 import {
   type ConnectionString,
   formatConnectionString,

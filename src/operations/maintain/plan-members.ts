@@ -8,7 +8,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
-import { describePlainMesos } from '../../cluster/discovery/plain-mesos.ts'
+import { describePlainMesos } from '../../cluster/discovery/mesos/plain-mesos.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planEnsembleBackupParts } from '../members/backup-parts.ts'
 import { assessNextReleases } from '../members/next-release/plan-notes.ts'

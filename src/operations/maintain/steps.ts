@@ -16,10 +16,10 @@ import {
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
-import { fetchBootFacts } from '../../cluster/discovery/boot.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { fetchBootFacts } from '../../cluster/discovery/nodes/boot.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
-import { doesAgentAnswer } from '../../cluster/gates/agent-registered.ts'
+import { doesAgentAnswer } from '../../cluster/gates/mesos/agent-registered.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'

@@ -4,7 +4,7 @@ import { basename } from 'node:path/posix'
 import { buildEnsembleBackupPlan } from '../../../runbooks/backup.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/zookeeper/ensemble.ts'
 
 /** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */
 export async function planEnsembleBackupParts(

@@ -7,14 +7,17 @@ import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../../cluster/context/kind.ts'
-import { compareMemberCountsAndDigests, compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
-import { rereadOutdatedSetups } from '../../cluster/discovery/ensemble.ts'
-import { checkNoRunningSteps } from '../../cluster/discovery/running-steps.ts'
-import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
-import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { checkNoRunningSteps } from '../../cluster/discovery/nodes/running-steps.ts'
+import {
+  compareMemberCountsAndDigests,
+  compareMemberZnodeCounts,
+} from '../../cluster/discovery/zookeeper/compare-members.ts'
+import { rereadOutdatedSetups } from '../../cluster/discovery/zookeeper/ensemble.ts'
+import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper/zookeeper-members.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
-import { checkMembersHaveSameData } from '../../cluster/gates/members-agree.ts'
+import { checkMembersHaveSameData } from '../../cluster/gates/zookeeper/members-agree.ts'
 import type { ProgramSwitch } from '../../plan/actions/member.ts'
 import {
   findDivergedMembers,

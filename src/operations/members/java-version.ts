@@ -4,7 +4,7 @@ import { readScript } from '../../base/shell/script.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getManagerOfMember } from '../../cluster/context/ensemble-kind.ts'
-import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
+import { inspectMemberHost } from '../../cluster/discovery/zookeeper/ensemble.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 const javaVersionScript = readScript(import.meta, 'scripts/java-version.sh')

@@ -5,7 +5,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
-import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 

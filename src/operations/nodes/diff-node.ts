@@ -6,7 +6,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { compareTwoNodes, findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
+import { compareTwoNodes, findNodeChanges, type NodeComparison } from '../../cluster/discovery/nodes/node-changes.ts'
 import { describeFactChange } from '../../cluster/host/fact-changes.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'
 

@@ -3,10 +3,10 @@
 import { errorMessage } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listServicesLedByMaster, tryFetchMarathonLeaderAddress } from '../../cluster/discovery/leaders.ts'
-import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
-import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { getMasterHealth } from '../../cluster/discovery/mesos/master-health.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/nodes/node.ts'
 import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
-import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 

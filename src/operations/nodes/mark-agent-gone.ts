@@ -5,8 +5,8 @@ import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { markMesosAgentGone } from '../../clients/mesos/operator-call.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
-import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/lost-agent.ts'
-import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/mesos/lost-agent.ts'
+import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos/mesos-leader.ts'
 
 export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   async probe({ id, host }, ctx) {

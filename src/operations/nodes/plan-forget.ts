@@ -9,13 +9,13 @@ import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/mast
 import { minMarkGoneMesosVersion } from '../../clients/mesos/operator-call.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { assessWhetherLostAgentCanReturn, type LostAgentVerdict } from '../../cluster/discovery/lost-agent.ts'
-import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { assessWhetherLostAgentCanReturn, type LostAgentVerdict } from '../../cluster/discovery/mesos/lost-agent.ts'
+import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   describeUnreachableAgent,
   findUnreachableAgents,
   type UnreachableAgent,
-} from '../../cluster/discovery/unreachable-agents.ts'
+} from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { type KeyNote, wayBackNote } from '../../plan/notes.ts'

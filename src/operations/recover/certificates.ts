@@ -2,7 +2,7 @@
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { BackedUpMaster } from './backup-data.ts'
 

@@ -8,7 +8,7 @@ import { type ServiceDataLocation, wrapScriptAsUser } from '../../clients/ssh/ot
 import { escapeUnitName } from '../../clients/ssh/step-name.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { etcdDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
-import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
+import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import { parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'

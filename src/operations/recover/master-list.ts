@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { masterListFile } from '../../cluster/dcos/master-files.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { buildRestoreFileScript } from './restore-master-files.ts'
 

@@ -12,7 +12,7 @@ import {
   zookeeperDataLocation,
 } from '../../cluster/dcos/service-data.ts'
 import { agentUnitsThatReadClusterId, dcosUnits, setupUnit } from '../../cluster/dcos/units.ts'
-import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/nodes/node.ts'
 import type { EngineActionHandler } from '../../engine/ports.ts'
 import { heldServices } from '../../plan/actions/recovery.ts'
 import type { ActionOf } from '../../plan/actions.ts'

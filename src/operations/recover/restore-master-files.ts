@@ -8,7 +8,7 @@ import { wrapScriptAsWriter } from '../../clients/ssh/other-user.ts'
 import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
 import { installedDcosFiles } from '../../cluster/dcos/installed-dcos.ts'
 import { masterOwnFiles, masterOwnFolders } from '../../cluster/dcos/master-files.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { readStreamToBuffer, sha256Hex } from '../../store/bytes.ts'
 

@@ -10,8 +10,8 @@ import {
   suggestInStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
-import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
-import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/nodes/dcos-versions.ts'
+import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
 import type { PlanCommandLineOptions } from '../../plan/types.ts'
 import { assessBackup, isSuspect, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'

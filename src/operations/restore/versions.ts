@@ -4,7 +4,7 @@ import { readBackupDcosVersions } from '../../backup/read/version-of-backup.ts'
 import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/nodes/node.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkDcosVersionAllowsRestore } from '../../store/restorable.ts'
 

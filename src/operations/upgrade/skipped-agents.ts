@@ -2,8 +2,12 @@
 
 import { formatShortList } from '../../base/text/format.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { fetchAgents } from '../../cluster/discovery/mesos-leader.ts'
-import { findUnreachableAgents, getLostAgentName, isDrainedAndOff } from '../../cluster/discovery/unreachable-agents.ts'
+import { fetchAgents } from '../../cluster/discovery/mesos/mesos-leader.ts'
+import {
+  findUnreachableAgents,
+  getLostAgentName,
+  isDrainedAndOff,
+} from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addReportNote, changeNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'

@@ -16,7 +16,7 @@ import {
 } from '../../cluster/context/node-script.ts'
 import { startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
 import { hasInstalled, type NodeStatus } from '../../cluster/dcos/node.ts'
-import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'

@@ -5,16 +5,16 @@ import type { Suggestion } from '../../base/text/suggestion.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../cluster/context/kind.ts'
 import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
-import { discoverAgents, fetchAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
-import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
+import { discoverAgents, fetchAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-leader.ts'
+import { findUnreachableAgents, getLostAgentName } from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import {
   findRunningSteps,
   formatRunningStep,
   listMembersThatRunSteps,
   type RunningStepSearchResult,
-} from '../../cluster/discovery/running-steps.ts'
-import { findUnreachableAgents, getLostAgentName } from '../../cluster/discovery/unreachable-agents.ts'
-import { updateAgentsNeedingAttention } from '../../cluster/discovery/watched-agents.ts'
+} from '../../cluster/discovery/nodes/running-steps.ts'
+import { updateAgentsNeedingAttention } from '../../cluster/discovery/nodes/watched-agents.ts'
+import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
 import { findGate, visitPlan } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'

@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findAgentsInMaintenance } from '../../cluster/discovery/maintenance.ts'
+import { findAgentsInMaintenance } from '../../cluster/discovery/mesos/maintenance.ts'
 import {
   discoverAgents,
   fetchAgents,
@@ -11,14 +11,14 @@ import {
   getMesosLeaderClient,
   type NamedAgent,
   type PlannedAgent,
-} from '../../cluster/discovery/mesos-leader.ts'
-import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
-import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
+} from '../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   findUndrainedUnreachableAgents,
   findUnreachableAgents,
   getLostAgentName,
-} from '../../cluster/discovery/unreachable-agents.ts'
+} from '../../cluster/discovery/mesos/unreachable-agents.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/nodes/node.ts'
+import { invalidateRequestCache } from '../../cluster/discovery/request-cache.ts'
 import type { NodeMissedByRun } from '../../engine/events.ts'
 import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../../engine/ports.ts'
 import type { PinnedUpgradeScript } from '../../plan/actions/upgrade.ts'

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../base/text/durations.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
-import type { ClusterSnapshot } from '../../cluster/discovery/task-snapshot.ts'
+import type { ClusterSnapshot } from '../../cluster/discovery/marathon/task-snapshot.ts'
 import type { Service } from '../../plan/facts/services.ts'
 import type { Doubt } from '../../plan/facts/serving.ts'
 import { getServiceKey, type MissingTask } from '../../plan/facts/task-ledger.ts'

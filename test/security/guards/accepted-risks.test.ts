@@ -2,7 +2,7 @@
 // @module-tag slow
 import { afterEach, expect, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
-import * as onDisk from '../../../src/cluster/discovery/zookeeper-on-disk.ts'
+import * as onDisk from '../../../src/cluster/discovery/zookeeper/zookeeper-on-disk.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 afterEach(() => void vi.restoreAllMocks())

@@ -1,6 +1,6 @@
 // `check` changes nothing, also not through one of Exhibitor's URLs that act on a simple GET.
 import { afterEach, expect, test, vi } from 'vitest'
-import * as fromHere from '../../../src/cluster/discovery/master-ports.ts'
+import * as fromHere from '../../../src/cluster/discovery/nodes/master-ports.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/checklist/select-checks.ts'
 import { memoryStore } from '../../simulation/backups/memory-store.ts'
 import { fakeContext } from '../../utils/fake-world.ts'

@@ -26,7 +26,7 @@ import { heldBy, readTruth } from './oracle.ts'
 
 const opened = vi.hoisted(() => new Map<string, unknown>())
 vi.mock('../../../src/backup/read/versions-of-masters.ts', () => ({ fetchMasterDcosVersions: async () => [] }))
-vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ fetchDcosVersionsOfMasters: async () => [] }))
+vi.mock('../../../src/cluster/discovery/nodes/dcos-versions.ts', () => ({ fetchDcosVersionsOfMasters: async () => [] }))
 vi.mock('../../../src/cluster/context/open-store.ts', async original => ({
   ...(await original<object>()),
   openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),

@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { planRemoveBackup } from '../../../src/backup/prune/plan-remove.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
-import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/store/newest-backup.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())

@@ -26,10 +26,10 @@ vi.mock(import('../../../src/cluster/lock/lock-holder.ts'), async original => ({
   ...(await original()),
   findLockHolder: async () => undefined,
 }))
-vi.mock(import('../../../src/cluster/discovery/zookeeper-batch-client.ts'), () => ({
+vi.mock(import('../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'), () => ({
   withBatchClient: () => Promise.reject(new Error('no session')),
 }))
-vi.mock(import('../../../src/cluster/discovery/metronome.ts'), () => ({
+vi.mock(import('../../../src/cluster/discovery/marathon/metronome.ts'), () => ({
   findMetronomeLeader: async () =>
     ({
       metronome: { label: 'Metronome', request: async () => ({ status: 200, headers: {}, body: Buffer.from('[]') }) },

@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
-import { startAgentLoginsInBackground } from '../../../src/cluster/discovery/sample-agents.ts'
+import { startAgentLoginsInBackground } from '../../../src/cluster/discovery/mesos/sample-agents.ts'
 import { withoutLoginRetries } from '../../../src/health/checklist/run-checklist.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 

@@ -1,6 +1,6 @@
 // What is asked of an agent right before its turn.
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { hostsReadyCheck } from '../../../src/cluster/gates/hosts-ready.ts'
+import { hostsReadyCheck } from '../../../src/cluster/gates/nodes/hosts-ready.ts'
 import { healthyBeforeTurnCheck } from '../../../src/runs/rollout/still-healthy-gates.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 

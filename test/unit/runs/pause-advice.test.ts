@@ -7,7 +7,7 @@ import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.
 import { suggest } from '../../../src/base/text/suggestion.ts'
 import { whoami } from '../../../src/cli/whoami.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
-import { agentsRegisteredCheck } from '../../../src/cluster/gates/agents-registered.ts'
+import { agentsRegisteredCheck } from '../../../src/cluster/gates/mesos/agents-registered.ts'
 import { readProcessStart } from '../../../src/cluster/lock/process-alive.ts'
 import type { RunEvent, RunStopReason } from '../../../src/engine/events.ts'
 import { createJournal } from '../../../src/engine/journal-file.ts'

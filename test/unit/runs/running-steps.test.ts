@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { startNodeStep } from '../../../src/clients/ssh/node-step.ts'
 import { hasScriptStarted, runOrReattachNodeScript } from '../../../src/cluster/context/node-script.ts'
-import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
+import { fetchNodeStatus } from '../../../src/cluster/discovery/nodes/node.ts'
+import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/nodes/watched-agents.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
-import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
 import { StepStillRunningError } from '../../../src/engine/errors.ts'
 import { getEnsembleStatus } from '../../../src/health/status/ensemble-status.ts'
 import {

@@ -1,13 +1,13 @@
 // A rollout treats Metronome's jobs as it does apps.
 import { expect, test, vi } from 'vitest'
-import { findMetronomeLeader } from '../../../src/cluster/discovery/metronome.ts'
+import { findMetronomeLeader } from '../../../src/cluster/discovery/marathon/metronome.ts'
 import { buildRunReport } from '../../../src/runs/reports/format-run.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { fakeMetronome } from '../../utils/fake-apps.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
-vi.mock(import('../../../src/cluster/discovery/metronome.ts'))
+vi.mock(import('../../../src/cluster/discovery/marathon/metronome.ts'))
 
 function runMetronome(version: Parameters<typeof fakeMetronome>[0], ids: readonly string[]) {
   const fake = fakeMetronome(version)

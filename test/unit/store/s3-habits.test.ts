@@ -3,7 +3,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
-import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/store/newest-backup.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'

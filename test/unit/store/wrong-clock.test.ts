@@ -8,8 +8,8 @@ import {
   chooseClockOffsetMs,
   describeClockSkew,
   getSkewCorrectedBackupTime,
-} from '../../../src/cluster/discovery/backup-time.ts'
-import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+} from '../../../src/cluster/discovery/store/backup-time.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/store/newest-backup.ts'
 import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'

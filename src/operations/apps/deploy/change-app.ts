@@ -12,7 +12,7 @@ import {
 import { isTemporaryApp } from '../../../clients/marathon/blue-green-labels.ts'
 import { diffDefinitionFields, differsOnlyInCount, getInstanceCount } from '../../../clients/marathon/definition.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { assessLowerings, type Lowering } from '../lowering/assess.ts'

@@ -3,7 +3,7 @@ import { OperationError } from '../../../base/errors.ts'
 import { diffGroupSettings, listAppsAndPods } from '../../../clients/marathon/apps-in-groups.ts'
 import { deleteGroup, fetchGroup, type MarathonGroup, putGroupSettings } from '../../../clients/marathon/groups.ts'
 import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 
 export const putGroupHandler: ActionHandler<'put-group'> = {
   async probe(action, ctx) {

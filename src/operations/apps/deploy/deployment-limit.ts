@@ -8,7 +8,7 @@ import { TooManyDeploymentsError } from '../../../clients/marathon/begin-deploym
 import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../../clients/marathon/waiting-deployments.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { EngineActionHandler } from '../../../engine/ports.ts'
 
 const pollIntervalMs = 2_000

@@ -13,8 +13,8 @@ import {
 } from '../../../clients/marathon/load-balancer.ts'
 import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
-import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
+import { discoverAgents } from '../../../cluster/discovery/mesos/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate } from '../../../plan/override.ts'
 

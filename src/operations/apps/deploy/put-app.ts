@@ -19,7 +19,7 @@ import {
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import { fetchMarathonSettingsForApp } from '../../../clients/marathon/live-settings.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { getAppOutageRisk } from '../../../plan/risks.ts'

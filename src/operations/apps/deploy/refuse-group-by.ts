@@ -4,7 +4,7 @@ import { OperationError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { groupByAdvice, listAppsThatStopLaunches } from '../../../clients/marathon/group-by.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 
 type Apps = Parameters<typeof listAppsThatStopLaunches>[0]
 

@@ -7,8 +7,8 @@ import { type ShellCommand, type Suggestion, shell, suggest } from '../../../bas
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../../clients/http/service.ts'
 import { fetchCurrentDefinition, fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
-import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
+import { discoverAgents } from '../../../cluster/discovery/mesos/mesos-leader.ts'
 import { DeploymentStalledError } from './follow-deployment.ts'
 import { getAppLabel, hasSdkPlans } from './side-by-side.ts'
 

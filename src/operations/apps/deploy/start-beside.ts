@@ -9,7 +9,7 @@ import {
 import { diffDefinitionFields, normalizeDefinition } from '../../../clients/marathon/definition.ts'
 import { fetchMarathonSettingsForApp } from '../../../clients/marathon/live-settings.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { loadDesiredApp } from './load-definition.ts'

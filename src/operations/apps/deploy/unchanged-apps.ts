@@ -5,7 +5,7 @@ import { formatShortList } from '../../../base/text/format.ts'
 import { fetchDeployments, listAffectedIds } from '../../../clients/marathon/marathon.ts'
 import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 
 /** Returns the ids of those that are still being deployed, and a warning about the others that don't serve. */
 export async function inspectUnchangedApps(

@@ -14,7 +14,7 @@ import {
   listCreatedIds,
 } from '../../../clients/marathon/deployment-actions.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import { changeNote, type KeyNote } from '../../../plan/notes.ts'
 import { assessLowerings, type CountChange, countWaitingInstances, type Lowering, toLoweringNote } from './assess.ts'

@@ -3,7 +3,7 @@
 import type { MemberChanges } from '../../../../runbooks/configure-members.ts'
 import { mergeNodeProblems } from '../../../base/text/node-problems.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { fetchNextBoot } from '../../../cluster/discovery/boot.ts'
+import { fetchNextBoot } from '../../../cluster/discovery/nodes/boot.ts'
 import { hasAutopurge, isTemporaryFolder } from '../../../cluster/ensemble/setting-risks.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { type KeyNote, warningNote } from '../../../plan/notes.ts'

@@ -10,7 +10,7 @@ import type { ActionHandler, ClusterContext } from '../../../cluster/context/clu
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { hasScriptStarted, probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/zookeeper/ensemble.ts'
 import { listClassPath } from '../../../cluster/ensemble/processes.ts'
 import { getMemberStartScriptPath, installUnitForHandStartedServer } from '../../../cluster/ensemble/stand-in-unit.ts'
 import type { InstallationCopy } from '../../../plan/actions/membership.ts'

@@ -5,7 +5,7 @@ import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import { applyMemberEdit } from '../../../cluster/config/edit-members.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/zookeeper/ensemble.ts'
 import {
   describeSettingsDifference,
   listKnownServers,

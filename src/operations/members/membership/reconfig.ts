@@ -11,7 +11,7 @@ import {
   ZookeeperConnectionLostError,
 } from '../../../clients/zookeeper/session/errors.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { parseZooCfg, parseZooCfgServers, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'

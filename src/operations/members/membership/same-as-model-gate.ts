@@ -3,7 +3,7 @@
 import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/zookeeper/ensemble.ts'
 import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'

@@ -1,7 +1,7 @@
 // The gates that keep a rollout from giving a member a release that its plan has not shown.
 
 import { suggest } from '../../../base/text/suggestion.ts'
-import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'

@@ -16,7 +16,7 @@ import {
 import { installDcosScript, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
 import { hashInstallerPackageIds } from '../../../cluster/dcos/package-list.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
-import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
+import { fetchNodeStatus } from '../../../cluster/discovery/nodes/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { sha256Hex } from '../../../store/bytes.ts'

@@ -3,7 +3,7 @@
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { nodeInventoryScript, parseNodeInventory } from '../../../cluster/dcos/inventory.ts'
 import type { NodeStatus } from '../../../cluster/dcos/node.ts'
-import { fetchNodeStatus, runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { fetchNodeStatus, runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export type NodeDcosInventory = NodeStatus & ReturnType<typeof parseNodeInventory> & { readonly name: NodeName }

@@ -4,8 +4,12 @@ import { OperationError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import type { ActionHandler } from '../../../cluster/context/cluster-context.ts'
 import { buildRetireCommand } from '../../../cluster/dcos/iam-members.ts'
-import { fetchIamMembership, findLivingMember, type IamMembership } from '../../../cluster/discovery/iam-members.ts'
-import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import {
+  fetchIamMembership,
+  findLivingMember,
+  type IamMembership,
+} from '../../../cluster/discovery/dcos-services/iam-members.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 
 /** The gate before the step has waited for the copies, but members write their reports only every ten seconds. */
 const reportsSeconds = 30

@@ -1,6 +1,6 @@
 import { suggest } from '../../../base/text/suggestion.ts'
 import { calicoDockerPluginUnit, calicoNetworkCreatedZnode } from '../../../cluster/dcos/calico.ts'
-import { withZookeeperSession } from '../../../cluster/discovery/zookeeper-session.ts'
+import { withZookeeperSession } from '../../../cluster/discovery/zookeeper/zookeeper-session.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { findDockerNetwork } from './calico.ts'
 

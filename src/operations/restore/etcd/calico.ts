@@ -12,8 +12,8 @@ import {
   calicoUnits,
   dockerNetworksEtcdKey,
 } from '../../../cluster/dcos/calico.ts'
-import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
-import { withZookeeperSession } from '../../../cluster/discovery/zookeeper-session.ts'
+import { discoverAgents } from '../../../cluster/discovery/mesos/mesos-leader.ts'
+import { withZookeeperSession } from '../../../cluster/discovery/zookeeper/zookeeper-session.ts'
 import { parseEtcdV2Keys } from '../../../formats/etcd/v2-keys.ts'
 import type { NodeName } from '../../../plan/types.ts'
 

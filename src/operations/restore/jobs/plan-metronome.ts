@@ -3,7 +3,7 @@ import { buildRestoreJobsPlan, type ComparedJob } from '../../../../runbooks/res
 import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
 import { diffJobs, getJobSchedules, hashJobAndSchedules } from '../../../clients/metronome/definition.ts'
 import { fetchAllJobs, type MetronomeJob } from '../../../clients/metronome/metronome.ts'
-import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
+import { findMetronomeLeader } from '../../../cluster/discovery/marathon/metronome.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readBackedUpJobs } from './put-job.ts'
 

@@ -17,7 +17,7 @@ import {
   sendJobChange,
 } from '../../../clients/metronome/metronome.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
+import { findMetronomeLeader } from '../../../cluster/discovery/marathon/metronome.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 
 export const putJobHandler: ActionHandler<'put-job'> = {

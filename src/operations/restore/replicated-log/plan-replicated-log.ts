@@ -13,9 +13,12 @@ import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import type { Volume } from '../../../cluster/dcos/volumes.ts'
-import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsSuggestion } from '../../../cluster/discovery/lost-logs.ts'
-import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
-import { getAgentName, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
+import {
+  canRecoverEmptyReplicatedLogs,
+  restoreReplicatedLogsSuggestion,
+} from '../../../cluster/discovery/mesos/lost-logs.ts'
+import { getMasterHealth } from '../../../cluster/discovery/mesos/master-health.ts'
+import { getAgentName, getMesosLeaderClient } from '../../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   getRegistryLogEnd,
   type PreparedLogs,

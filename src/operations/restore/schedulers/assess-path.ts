@@ -9,7 +9,7 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { isEnsemble } from '../../../cluster/context/kind.ts'
 import { getSdkServiceName } from '../../../cluster/dcos/service-name.ts'
 import { isTouchedBy, isUsualRoot, replacesAll } from '../../../cluster/dcos/volumes.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { StoppedSchedulers } from '../../../plan/actions/restore.ts'
 import type { AwaitedServices } from '../../../plan/checks.ts'

@@ -2,8 +2,8 @@
 
 import { formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { findMetronomeLeader } from '../../../cluster/discovery/marathon/metronome.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { readBackedUpSubtree } from '../subtree/read-subtree.ts'
 import { compareSubtree } from '../subtree/reconcile-subtree.ts'

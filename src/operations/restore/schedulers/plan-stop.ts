@@ -9,7 +9,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { isEnsemble } from '../../../cluster/context/kind.ts'
 import { getSdkServiceName } from '../../../cluster/dcos/service-name.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { MasterScheduler, StoppedSchedulers } from '../../../plan/actions/restore.ts'
 import { fetchLiveApps } from '../../apps/app-sources.ts'
 import { getSdkRoot } from '../../apps/sdk-root.ts'

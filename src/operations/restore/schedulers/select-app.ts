@@ -9,7 +9,7 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { copyAppToRootGroup } from '../../../cluster/dcos/root-group.ts'
 import { readSchedulerZnode } from '../../../cluster/dcos/scheduler-znodes.ts'
 import { toAppId } from '../../../cluster/dcos/volumes.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { isAtOrBelow, listAncestors } from '../../../formats/zookeeper/znode-path.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import { omitFalse } from '../../../plan/builders.ts'

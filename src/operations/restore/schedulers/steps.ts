@@ -19,7 +19,7 @@ import { armRestartTimer, disarmRestartTimer } from '../../../clients/ssh/restar
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { dcosUnits } from '../../../cluster/dcos/units.ts'
-import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { StoppedSchedulers } from '../../../plan/actions/restore.ts'
 import { waitForAppDeployments } from '../../apps/deploy/follow-deployment.ts'

@@ -10,13 +10,13 @@ import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { compareMembersAtPath } from '../../../cluster/discovery/compare-members.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { compareMembersAtPath } from '../../../cluster/discovery/zookeeper/compare-members.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import {
   fetchZookeeperState,
   findOldestZookeeperVersion,
   StrayServerError,
-} from '../../../cluster/discovery/zookeeper-server.ts'
+} from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
 import { findPathWithoutChroot } from '../../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'

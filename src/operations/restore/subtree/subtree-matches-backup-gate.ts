@@ -2,7 +2,7 @@
 
 import { formatShortList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'

@@ -10,7 +10,7 @@ import {
   defaultMesosMasterDataLocation,
   etcdDataLocation,
 } from '../../../cluster/dcos/service-data.ts'
-import { findMesosMasterDataLocation, type MesosDataLocation } from '../../../cluster/discovery/mesos-data.ts'
+import { findMesosMasterDataLocation, type MesosDataLocation } from '../../../cluster/discovery/mesos/mesos-data.ts'
 import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'

@@ -2,7 +2,7 @@
 
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { getBackupCatalog } from '../../../cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../../cluster/discovery/store/newest-backup.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import { isZookeeperObjectKind } from '../../../plan/backup-objects.ts'
 import { hasObjectKind, type Manifest } from '../../../store/manifest.ts'

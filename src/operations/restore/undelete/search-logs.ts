@@ -6,9 +6,9 @@ import { walkZnodeData } from '../../../clients/zookeeper/walk/walk.ts'
 import { getOrFetch, oncePerContext } from '../../../cluster/context/cache.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../../../cluster/context/kind.ts'
-import { type MemberDataFiles, openMemberDataFiles } from '../../../cluster/discovery/member-data-files.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
-import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { type MemberDataFiles, openMemberDataFiles } from '../../../cluster/discovery/zookeeper/member-data-files.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
+import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import {
   isNextZxid,
   minZxid,

@@ -14,14 +14,14 @@ import {
   type Volume,
   type VolumesAtRisk,
 } from '../../../cluster/dcos/volumes.ts'
-import { streamReplicatedLogs } from '../../../cluster/discovery/mesos-data.ts'
-import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
+import { streamReplicatedLogs } from '../../../cluster/discovery/mesos/mesos-data.ts'
+import { getMesosLeaderClient } from '../../../cluster/discovery/mesos/mesos-leader.ts'
 import {
   askAgentsForVolumes,
   fetchVolumes,
   readLiveSchedulerZnodes,
   withWholeFolders,
-} from '../../../cluster/discovery/volumes.ts'
+} from '../../../cluster/discovery/mesos/volumes.ts'
 import { readPreparedLogs } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { RegistrySummary } from '../../../formats/replicated-log/registry.ts'
 import type { RestoredZnodes, SchedulerZnode } from '../../../plan/volumes.ts'

@@ -1,8 +1,8 @@
 // Reads the current trees of ZooKeeper's members, to preview a restore.
 
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
-import { compareMemberTrees, type MembersWithSameTree } from '../../../cluster/discovery/member-trees.ts'
+import { compareMembersZnodeByZnode } from '../../../cluster/discovery/zookeeper/compare-members.ts'
+import { compareMemberTrees, type MembersWithSameTree } from '../../../cluster/discovery/zookeeper/member-trees.ts'
 import type { ZookeeperImageAction } from '../../../plan/actions.ts'
 import {
   formatDisagreement,

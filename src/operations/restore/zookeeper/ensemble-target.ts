@@ -8,8 +8,8 @@ import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.t
 import { NodeUnreachableError } from '../../../clients/ssh/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn, getEnsembleMember, getManagerOfMember } from '../../../cluster/context/ensemble-kind.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
-import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/zookeeper/ensemble.ts'
+import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import { createContainerSuggestion, isContainerLost } from '../../../cluster/ensemble/container/location.ts'
 import {
   getMaxBufferBytes,

@@ -13,10 +13,10 @@ import {
   getZookeeperServerSettings,
   listZookeeperVoters,
 } from '../../../cluster/context/kind.ts'
-import { compareMemberCountsAndDigests } from '../../../cluster/discovery/compare-members.ts'
-import { checkMemberFiles } from '../../../cluster/discovery/member-files.ts'
-import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
-import { findDataMismatchBlockingRestart } from '../../../cluster/gates/members-agree.ts'
+import { compareMemberCountsAndDigests } from '../../../cluster/discovery/zookeeper/compare-members.ts'
+import { checkMemberFiles } from '../../../cluster/discovery/zookeeper/member-files.ts'
+import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper/zookeeper-members.ts'
+import { findDataMismatchBlockingRestart } from '../../../cluster/gates/zookeeper/members-agree.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {

@@ -11,9 +11,9 @@ import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
-import { checkMemberFiles } from '../../../cluster/discovery/member-files.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
-import { getDataFolderVariables } from '../../../cluster/discovery/zookeeper-server.ts'
+import { checkMemberFiles } from '../../../cluster/discovery/zookeeper/member-files.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
+import { getDataFolderVariables } from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const freeKibScript = readScript(import.meta, 'scripts/free-kib.sh')

@@ -6,7 +6,7 @@ import { readScript, type ScriptVariables } from '../../../base/shell/script.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
-import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 import { bootstrapHostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
 
 const listBundlesScript = readScript(import.meta, 'scripts/list-bundles.sh')

@@ -11,7 +11,7 @@ import {
 import { listDetectScripts, printScriptHashesScript } from '../../../cluster/dcos/detect-scripts.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { type DcosSettings, parseDcosSettings } from '../../../cluster/dcos/parse-config-yaml.ts'
-import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { Risk } from '../../../plan/risks.ts'
 import type { NodeName } from '../../../plan/types.ts'

@@ -12,7 +12,7 @@ import {
 import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml.ts'
 import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
 import { fetchScriptViaNode, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
-import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 import { listPreparedBundles, runOnBootstrapHost } from './bootstrap-host.ts'
 
 const findUnprotectedScript = readScript(import.meta, 'scripts/find-unprotected.sh')

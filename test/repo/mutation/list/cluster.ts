@@ -5,7 +5,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'can-lead/ports',
     rule: "No master goes down while another one can't be reached.",
-    file: 'src/cluster/discovery/election-problems.ts',
+    file: 'src/cluster/discovery/nodes/election-problems.ts',
     find: '    ...findBlockedConnections(survey, scope),\n',
     replace: '',
     tests: ['test/unit/cluster/gates/masters-can-lead.test.ts'],
@@ -14,7 +14,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'can-lead/folders',
     rule: "No master goes down while another one can't write its data.",
-    file: 'src/cluster/discovery/election-problems.ts',
+    file: 'src/cluster/discovery/nodes/election-problems.ts',
     find: "folderProblem === undefined || folderProblem === 'unknown' ? []",
     replace: 'true ? []',
     tests: ['test/unit/cluster/gates/masters-can-lead.test.ts'],
@@ -32,7 +32,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/digest',
     rule: 'A lost write is found by the tree digest.',
-    file: 'src/cluster/discovery/compare-members.ts',
+    file: 'src/cluster/discovery/zookeeper/compare-members.ts',
     find: 'if (digestSuspects.length === 0) return comparison',
     replace: 'return comparison',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -102,7 +102,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/unknown',
     rule: "Servers that can't be asked don't count as down.",
-    file: 'src/cluster/discovery/zookeeper-on-disk.ts',
+    file: 'src/cluster/discovery/zookeeper/zookeeper-on-disk.ts',
     find: '!provesServiceDown(probeError)',
     replace: 'false',
     tests: ['test/unit/backup/ways.test.ts'],
@@ -262,7 +262,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'ensemble/private-mounts-stopped',
     rule: 'Files that a stopped server does not see are never backed up as its data.',
-    file: 'src/cluster/discovery/zookeeper-on-disk.ts',
+    file: 'src/cluster/discovery/zookeeper/zookeeper-on-disk.ts',
     find: 'privateMountPath !== undefined',
     replace: 'false',
     tests: ['test/unit/cluster/ensemble/private-mounts.test.ts'],
@@ -270,7 +270,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'ensemble/private-mounts',
     rule: 'Files that are not those of the running server are never backed up as its data.',
-    file: 'src/cluster/discovery/ensemble.ts',
+    file: 'src/cluster/discovery/zookeeper/ensemble.ts',
     find: ' || privatePathOf(name) !== undefined',
     replace: '',
     tests: ['test/unit/cluster/ensemble/checks.test.ts'],

@@ -15,7 +15,7 @@ const guardsIn =
 const steps = guardsIn('operations/apps/lowering/lower-in-steps.ts', 'operations/apps/lowering/lowering')
 const assess = guardsIn('operations/apps/lowering/assess.ts', 'operations/apps/lowering/lowering')
 const groupBy = guardsIn('operations/apps/deploy/refuse-group-by.ts', 'operations/apps/group-by')
-const groupByGate = guardsIn('cluster/gates/group-by.ts', 'operations/apps/group-by')
+const groupByGate = guardsIn('cluster/gates/marathon/group-by.ts', 'operations/apps/group-by')
 const leftData = guardsIn('operations/apps/left-data.ts', 'operations/apps/left-data')
 
 export const deploymentMutations: readonly Mutation[] = [
@@ -35,7 +35,7 @@ export const deploymentMutations: readonly Mutation[] = [
   {
     name: 'deployments/dead-agent',
     rule: "A drain's plan does not count on the tasks of a dead agent.",
-    file: 'src/cluster/discovery/build-services.ts',
+    file: 'src/cluster/discovery/marathon/build-services.ts',
     find: ' && !absentNodes.has(node)',
     replace: '',
     tests: ['test/unit/operations/nodes/drain.test.ts'],

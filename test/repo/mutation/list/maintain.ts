@@ -213,7 +213,7 @@ export const maintenanceMutations: readonly Mutation[] = [
   {
     name: 'maintain/reachable',
     rule: 'An agent that a master can no longer reach stops the run.',
-    file: 'src/cluster/gates/registration.ts',
+    file: 'src/cluster/gates/nodes/registration.ts',
     find: 'failures.length > 0',
     replace: 'false',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],

@@ -477,7 +477,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/epoch',
     rule: 'Without a digest, a new epoch in the logs is compared with the live tree.',
-    file: 'src/cluster/discovery/member-files.ts',
+    file: 'src/cluster/discovery/zookeeper/member-files.ts',
     find: 'if (completeFrom === undefined)',
     replace: 'if (true)',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -486,7 +486,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/late-log',
     rule: 'A log that is written late hides no lost transaction.',
-    file: 'src/cluster/discovery/member-files.ts',
+    file: 'src/cluster/discovery/zookeeper/member-files.ts',
     find: 'isRace(firstResult) ?',
     replace: 'false ?',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -504,7 +504,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/vote',
     rule: 'Files that lack data have no vote.',
-    file: 'src/cluster/discovery/member-trees.ts',
+    file: 'src/cluster/discovery/zookeeper/member-trees.ts',
     find: "if (verdict.answer === 'no')",
     replace: 'if (false)',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -513,7 +513,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/stop',
     rule: 'A server whose files lack data is not stopped.',
-    file: 'src/cluster/gates/files-complete.ts',
+    file: 'src/cluster/gates/zookeeper/files-complete.ts',
     find: 'if (incomplete.length > 0)',
     replace: 'if (false)',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -522,7 +522,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/counter',
     rule: 'Files with a lower sequence counter than the server has lack data.',
-    file: 'src/cluster/discovery/served-znodes.ts',
+    file: 'src/cluster/discovery/zookeeper/served-znodes.ts',
     find: 'readCreatedChildCount(stat) > getCounter(znode)',
     replace: 'false',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -531,7 +531,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/sign',
     rule: 'A server whose files look as if a log were missing is not stopped unasked.',
-    file: 'src/cluster/gates/files-complete.ts',
+    file: 'src/cluster/gates/zookeeper/files-complete.ts',
     find: 'if (suspect.length > 0)',
     replace: 'if (false)',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],
@@ -548,7 +548,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'files/slow-disk',
     rule: 'Files that only end early get the time of syncLimit.',
-    file: 'src/cluster/discovery/member-files.ts',
+    file: 'src/cluster/discovery/zookeeper/member-files.ts',
     find: 'endsEarly === true',
     replace: 'false',
     tests: ['test/unit/cluster/discovery/member-files.test.ts'],

@@ -22,7 +22,7 @@ export const nightMutations: readonly Mutation[] = [
   {
     name: 'nights/empty-elsewhere',
     rule: 'An emptied tree is noticed if the earlier backups are in another store.',
-    file: 'src/cluster/discovery/newest-backup.ts',
+    file: 'src/cluster/discovery/store/newest-backup.ts',
     find: 'if (here.newest !== undefined) return here',
     replace: 'return here',
     tests: ['test/unit/runs/backup-command/nights.test.ts'],

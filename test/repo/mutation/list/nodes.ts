@@ -118,7 +118,7 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'hostile-node/own-name',
     rule: 'An agent is never named by what it calls itself.',
-    file: 'src/cluster/discovery/mesos-leader.ts',
+    file: 'src/cluster/discovery/mesos/mesos-leader.ts',
     find: 'isIpv4Address(address) ? address : sanitizeName(id)',
     replace: 'address',
     tests: ['test/security/names.test.ts'],

@@ -110,7 +110,7 @@ export const recoverMutations: readonly Mutation[] = [
   mutation(
     'no-backup',
     'No backup is taken of half a recovery.',
-    'src/cluster/discovery/held-masters.ts',
+    'src/cluster/discovery/nodes/held-masters.ts',
     'if (heldMasters.length === 0) return',
     'return',
     'identity',

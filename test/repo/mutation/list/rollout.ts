@@ -213,7 +213,7 @@ export const rolloutMutations: readonly Mutation[] = [
   {
     name: 'rollout/kept-settings',
     rule: 'A reinstallation stops no node whose kept settings would prevent its start.',
-    file: 'src/cluster/gates/can-start.ts',
+    file: 'src/cluster/gates/nodes/can-start.ts',
     find: "typeof suggestion === 'object' &&",
     replace: 'false &&',
     tests: ['test/unit/cluster/gates/can-start.test.ts'],

@@ -21,7 +21,7 @@ export const servingMutations: readonly Mutation[] = [
   {
     name: 'serving/readiness-after-pause',
     rule: 'A resume still asks the replacements of what the run has ended.',
-    file: 'src/cluster/discovery/serving-evidence.ts',
+    file: 'src/cluster/discovery/marathon/serving-evidence.ts',
     find: 'isDue === true || ',
     replace: '',
     tests: ['test/unit/runs/serving.test.ts'],

@@ -32,7 +32,7 @@ export const storeMutations: readonly Mutation[] = [
   {
     name: 'stores/every-lost-manifest',
     rule: "Prune keeps each of this host's backups that lost its manifest while it was the newest.",
-    file: 'src/cluster/discovery/newest-backup.ts',
+    file: 'src/cluster/discovery/store/newest-backup.ts',
     find: ', ...(record?.lostBefore ?? [])]',
     replace: ']',
     tests: ['test/unit/backup/prune/in-doubt.test.ts'],

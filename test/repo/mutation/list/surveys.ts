@@ -2,13 +2,13 @@
 import type { Mutation } from '../mutation.ts'
 
 const tests = ['test/unit/cluster/discovery/survey.test.ts']
-const sessions = 'src/cluster/discovery/zookeeper-session.ts'
+const sessions = 'src/cluster/discovery/zookeeper/zookeeper-session.ts'
 
 export const surveyMutations: readonly Mutation[] = [
   {
     name: 'survey/comparison',
     rule: 'The comparison of members asks each of them again.',
-    file: 'src/cluster/discovery/compare-members.ts',
+    file: 'src/cluster/discovery/zookeeper/compare-members.ts',
     find: '{ ...ctx, survey: undefined }',
     replace: 'ctx',
     tests,
@@ -16,7 +16,7 @@ export const surveyMutations: readonly Mutation[] = [
   {
     name: 'survey/members-at-path',
     rule: 'A restore by path notices members that disagree about that path, although their counts are the same.',
-    file: 'src/cluster/discovery/compare-members.ts',
+    file: 'src/cluster/discovery/zookeeper/compare-members.ts',
     find: '{ ...counts, ...served }',
     replace: 'counts',
     tests: ['test/unit/operations/restore/subtree/restore-subtree.test.ts'],

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { findStoreThatHasBackup } from '../../../../src/backup/read/locate-backup.ts'
 import { getContextForStore } from '../../../../src/cluster/context/stores.ts'
-import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../../../src/cluster/discovery/store/newest-backup.ts'
 import { copyBackupAndReportGaps } from '../../../../src/runs/backup-command/shortfall.ts'
 import { nameOn, takeCounted } from '../../store/counted-backup.ts'
 import { site, takeAway } from './nights.ts'

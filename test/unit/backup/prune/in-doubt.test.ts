@@ -5,7 +5,7 @@ import { recordWrittenBackup } from '../../../../src/backup/copy/lost-backups.ts
 import { planRemoveOrForgetLostBackup } from '../../../../src/backup/copy/remove.ts'
 import { formatPruneTable, planPrune } from '../../../../src/backup/prune/plan.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { updateWrittenBackupsStateFile } from '../../../../src/cluster/discovery/written-backups.ts'
+import { updateWrittenBackupsStateFile } from '../../../../src/cluster/discovery/store/written-backups.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listTopLevelSteps } from '../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'

@@ -7,7 +7,7 @@ import { findMissingBackups, findMissingRestoreRecords } from '../../../../src/b
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { getBackupsThatFailedReadBack } from '../../../../src/backup/prune/read-back.ts'
 import { openSigningKeys } from '../../../../src/cluster/config/signing.ts'
-import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
+import { getBackupCatalog } from '../../../../src/cluster/discovery/store/newest-backup.ts'
 import { copyRestoreRecord, recordBackupUsedForRestore } from '../../../../src/store/restored.ts'
 import { memoryStore } from '../../../simulation/backups/memory-store.ts'
 import { dayMs, type Night, nightlyStore } from '../../../simulation/backups/nightly-store.ts'

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { listReadinessRequests } from '../../../../src/clients/marathon/readiness-checks.ts'
-import { findReadyTasks } from '../../../../src/cluster/discovery/readiness.ts'
+import { findReadyTasks } from '../../../../src/cluster/discovery/marathon/readiness.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const task = {

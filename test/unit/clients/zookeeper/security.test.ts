@@ -18,9 +18,12 @@ import { openZookeeperSession } from '../../../../src/clients/zookeeper/session/
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { provesServiceDown } from '../../../../src/cluster/discovery/outage.ts'
-import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
-import { fetchZookeeperState, ZookeeperUnaskableError } from '../../../../src/cluster/discovery/zookeeper-server.ts'
-import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
+import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'
+import {
+  fetchZookeeperState,
+  ZookeeperUnaskableError,
+} from '../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
+import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper/zookeeper-session.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
 import { unless } from '../../../utils/needs.ts'
 import { makeKey } from '../ssh/keys.ts'

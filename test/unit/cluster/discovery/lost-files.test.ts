@@ -4,7 +4,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { filesCompleteCheck } from '../../../../src/cluster/gates/files-complete.ts'
+import { filesCompleteCheck } from '../../../../src/cluster/gates/zookeeper/files-complete.ts'
 import { newestRelease } from '../../../lab/zookeeper-releases.ts'
 import fc from '../../../utils/fast-check.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'

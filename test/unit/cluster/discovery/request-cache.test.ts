@@ -3,8 +3,12 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { HttpService } from '../../../../src/clients/http/service.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { fetchAgentStatus, fetchAgents, findLeadingMaster } from '../../../../src/cluster/discovery/mesos-leader.ts'
-import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
+import {
+  fetchAgentStatus,
+  fetchAgents,
+  findLeadingMaster,
+} from '../../../../src/cluster/discovery/mesos/mesos-leader.ts'
+import { fetchNodeStatus } from '../../../../src/cluster/discovery/nodes/node.ts'
 import {
   createCachedRequest,
   enableLongerResponseCaching,

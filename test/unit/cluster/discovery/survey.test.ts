@@ -5,11 +5,14 @@ import { planBackupByMethod } from '../../../../src/backup/create/backup-method.
 import { bootTimeClock } from '../../../../src/clients/zookeeper/session/clock.ts'
 import type { ContextCache } from '../../../../src/cluster/context/cache.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { compareMemberZnodeCounts } from '../../../../src/cluster/discovery/compare-members.ts'
-import { rememberDivergedMembers } from '../../../../src/cluster/discovery/diverged-members.ts'
 import { withSurvey } from '../../../../src/cluster/discovery/request-cache.ts'
-import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
-import { reuseZookeeperSession, withZookeeperSession } from '../../../../src/cluster/discovery/zookeeper-session.ts'
+import { compareMemberZnodeCounts } from '../../../../src/cluster/discovery/zookeeper/compare-members.ts'
+import { rememberDivergedMembers } from '../../../../src/cluster/discovery/zookeeper/diverged-members.ts'
+import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
+import {
+  reuseZookeeperSession,
+  withZookeeperSession,
+} from '../../../../src/cluster/discovery/zookeeper/zookeeper-session.ts'
 import { openLockSession } from '../../../../src/cluster/lock/session.ts'
 import { createNoActiveRunAssertion } from '../../../../src/runs/backup-command/when-not-busy.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'

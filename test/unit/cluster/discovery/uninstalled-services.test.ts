@@ -1,7 +1,7 @@
 // A service whose znodes are gone counts as uninstalled only if its scheduler is known to be gone too.
 
 import { expect, test } from 'vitest'
-import { addUninstalledServices } from '../../../../src/cluster/discovery/uninstalled-services.ts'
+import { addUninstalledServices } from '../../../../src/cluster/discovery/marathon/uninstalled-services.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const path = '/dcos-service-data__db'

@@ -1,7 +1,7 @@
 // What `check` finds in an ensemble.
 
 import { expect, test } from 'vitest'
-import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/ensemble.ts'
+import { discoverEnsembleFacts } from '../../../../src/cluster/discovery/zookeeper/ensemble.ts'
 import { listJarsScript } from '../../../../src/cluster/ensemble/class-path.ts'
 import { othersCanFillCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'

@@ -6,7 +6,7 @@ import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clien
 import { FrameSplitter } from '../../../../src/clients/zookeeper/session/frames.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { memberElectionScript } from '../../../../src/cluster/discovery/election-survey.ts'
+import { memberElectionScript } from '../../../../src/cluster/discovery/nodes/election-survey.ts'
 import type { ZookeeperSetup } from '../../../../src/cluster/ensemble/installation.ts'
 import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
 import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'

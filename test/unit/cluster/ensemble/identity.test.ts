@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import type { DcosctlError } from '../../../../src/base/errors.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
-import { refuseIfSettingsChanged } from '../../../../src/cluster/discovery/changed-settings.ts'
+import { refuseIfSettingsChanged } from '../../../../src/cluster/discovery/zookeeper/changed-settings.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import { runsAsBeforeScript } from '../../../../src/cluster/ensemble/running-server.ts'
 import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
-import { readMemberZxidsFromDisk } from '../../../../src/cluster/discovery/zookeeper-on-disk.ts'
+import { readMemberZxidsFromDisk } from '../../../../src/cluster/discovery/zookeeper/zookeeper-on-disk.ts'
 import { findPathBelowPrivateMount, showUnitMountsScript } from '../../../../src/cluster/ensemble/private-mounts.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 

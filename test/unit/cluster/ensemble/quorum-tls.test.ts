@@ -1,8 +1,8 @@
 // test/e2e/ensemble/ensemble-quorum-tls.test.ts shakes hands with real servers.
 import { expect, test } from 'vitest'
-import { memberElectionScript, surveyElection } from '../../../../src/cluster/discovery/election-survey.ts'
+import { memberElectionScript, surveyElection } from '../../../../src/cluster/discovery/nodes/election-survey.ts'
 import { parseQuorumTls, quorumTlsScript } from '../../../../src/cluster/ensemble/quorum-tls.ts'
-import { judgeElection } from '../../../../src/cluster/gates/masters-can-lead.ts'
+import { judgeElection } from '../../../../src/cluster/gates/nodes/masters-can-lead.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
 const waited =

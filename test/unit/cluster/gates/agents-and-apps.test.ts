@@ -1,6 +1,6 @@
 // What the checks of agents, apps and the comparison with before tell apart.
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { fetchAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import { fetchAgents } from '../../../../src/cluster/discovery/mesos/mesos-leader.ts'
 import { getAgentsSummary } from '../../../../src/health/status/parts.ts'
 import { planNodeActivate } from '../../../../src/operations/nodes/plan-drain.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { connectionStringFileSchema } from '../../../../src/cluster/config/schema.ts'
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
-import { zookeeperQuorumCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
+import { zookeeperQuorumCheck } from '../../../../src/cluster/gates/zookeeper/zookeeper-quorum.ts'
 import { queryServersOfConnectionString } from '../../../../src/operations/init/connection-string.ts'
 
 /** Starts fake servers that answer only `srvr`, and returns their connection string. */

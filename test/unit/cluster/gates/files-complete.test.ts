@@ -1,6 +1,6 @@
 // What the gate before a server's stop says if it can't ask that server.
 import { afterEach, expect, test, vi } from 'vitest'
-import * as server from '../../../../src/cluster/discovery/zookeeper-server.ts'
+import * as server from '../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 

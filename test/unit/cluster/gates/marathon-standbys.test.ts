@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { NodeTimeoutError } from '../../../../src/clients/ssh/errors.ts'
 import type { HttpRequest } from '../../../../src/clients/ssh/host.ts'
-import { pingMarathonOnNode } from '../../../../src/cluster/discovery/marathon.ts'
+import { pingMarathonOnNode } from '../../../../src/cluster/discovery/marathon/marathon.ts'
 import { explainNoAnswer } from '../../../../src/cluster/gates/service-answers.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'

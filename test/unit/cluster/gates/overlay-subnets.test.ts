@@ -1,7 +1,7 @@
 // Agents whose overlay subnets differ from the master's record.
 import { expect, test, vi } from 'vitest'
 import { fetchOverlaysOfAgent } from '../../../../src/clients/mesos/overlay.ts'
-import { compareOverlaySubnets, findOverlayMismatch } from '../../../../src/cluster/gates/overlay-subnets.ts'
+import { compareOverlaySubnets, findOverlayMismatch } from '../../../../src/cluster/gates/mesos/overlay-subnets.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 vi.mock(import('../../../../src/clients/mesos/overlay.ts'), async original => ({

@@ -1,7 +1,7 @@
 // Simulated: a fake world of ten thousand agents. What is decided from their list never compares each with each.
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import { discoverAgents } from '../../../../src/cluster/discovery/mesos/mesos-leader.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { countWork } from '../../../utils/count-work.ts'

@@ -15,7 +15,7 @@ import {
   agentElectionScript,
   masterElectionScript,
   memberElectionScript,
-} from '../../../../src/cluster/discovery/election-survey.ts'
+} from '../../../../src/cluster/discovery/nodes/election-survey.ts'
 import { parseHostNetwork, toProbeArgument } from '../../../../src/cluster/host/port-probes.ts'
 import { findFolderProblem, inspectFoldersScript } from '../../../../src/cluster/host/writable-folders.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
@@ -151,9 +151,12 @@ describe('a data folder', () => {
   }
 
   async function inspect(folder: string, programs?: Record<string, string>, listener = uid) {
-    const library = withVariables(readScript(import.meta, '../../../../src/cluster/discovery/scripts/election.sh'), {
-      inspectFoldersScript,
-    })
+    const library = withVariables(
+      readScript(import.meta, '../../../../src/cluster/discovery/nodes/scripts/election.sh'),
+      {
+        inspectFoldersScript,
+      },
+    )
     const script = `${library}\nlistening='listening=0016:0\nlistening=0885:${listener}'\ninspectFolders "$@"`
     return findFolderProblem(parseKeyValues(await run(script, ['2181', 'data', folder], programs)), 'data')
   }

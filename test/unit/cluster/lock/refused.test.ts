@@ -18,9 +18,9 @@ import { ZookeeperSession } from '../../../../src/clients/zookeeper/session/sess
 import { listKnownSecrets } from '../../../../src/cluster/config/known-secrets.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
-import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
-import { zookeeperAtRestCheck } from '../../../../src/cluster/gates/zookeeper-quorum.ts'
+import { getBackupCatalog } from '../../../../src/cluster/discovery/store/newest-backup.ts'
+import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'
+import { zookeeperAtRestCheck } from '../../../../src/cluster/gates/zookeeper/zookeeper-quorum.ts'
 import { lockForChanges, lockForReading, takeReadLockOnMasterDisks } from '../../../../src/cluster/lock/acquire.ts'
 import { hasRunReleasedDiskLock } from '../../../../src/cluster/lock/release.ts'
 import {

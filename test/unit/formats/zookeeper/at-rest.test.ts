@@ -6,7 +6,7 @@ import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writ
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
-import { getDataFolderVariables } from '../../../../src/cluster/discovery/zookeeper-server.ts'
+import { getDataFolderVariables } from '../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
 import {
   listEpochsAndDataFilesScript,

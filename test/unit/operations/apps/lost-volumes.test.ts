@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { OperationError } from '../../../../src/base/errors.ts'
-import { fetchVolumes, readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/volumes.ts'
+import { fetchVolumes, readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/mesos/volumes.ts'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
 import { planCancelDeployment } from '../../../../src/operations/apps/cancel-deployment.ts'
 import { findBlueGreenObstacle } from '../../../../src/operations/apps/deploy/side-by-side.ts'
@@ -24,7 +24,7 @@ import { scratch } from '../../../utils/scratch.ts'
 import { backupWith } from '../restore/restore-backup.ts'
 import { web } from './side-by-side/balanced-cluster.ts'
 
-vi.mock('../../../../src/cluster/discovery/volumes.ts', { spy: true })
+vi.mock('../../../../src/cluster/discovery/mesos/volumes.ts', { spy: true })
 
 beforeEach(() => {
   vi.resetAllMocks()

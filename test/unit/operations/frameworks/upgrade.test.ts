@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/volumes.ts'
+import { readLiveSchedulerZnodes } from '../../../../src/cluster/discovery/mesos/volumes.ts'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
 import { formatPackageList, listInstalledPackages } from '../../../../src/operations/frameworks/list-packages.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
@@ -22,7 +22,7 @@ import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
 import { password, withPackages } from './with-packages.ts'
 
-vi.mock('../../../../src/cluster/discovery/volumes.ts', { spy: true })
+vi.mock('../../../../src/cluster/discovery/mesos/volumes.ts', { spy: true })
 
 let cluster: Awaited<ReturnType<typeof withPackages>>
 beforeEach(async () => {

@@ -4,7 +4,10 @@ import { join, relative } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
-import { fetchZookeeperState, ZookeeperUnaskableError } from '../../../../src/cluster/discovery/zookeeper-server.ts'
+import {
+  fetchZookeeperState,
+  ZookeeperUnaskableError,
+} from '../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
 import { formatEnsembleClusterFile, writeClusterFile } from '../../../../src/operations/init/cluster-file.ts'
 import { discoverEnsemble } from '../../../../src/operations/init/ensemble.ts'
 import type { DiscoverySshHostPool } from '../../../../src/operations/init/logins.ts'

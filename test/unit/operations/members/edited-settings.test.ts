@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { recordNodeFacts } from '../../../../src/cluster/discovery/node-records.ts'
+import { recordNodeFacts } from '../../../../src/cluster/discovery/nodes/node-records.ts'
 import { compareNodeFacts } from '../../../../src/cluster/host/fact-changes.ts'
 import { getJournalPath } from '../../../../src/engine/journal-file.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'

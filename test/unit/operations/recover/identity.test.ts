@@ -13,7 +13,7 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
 
 vi.mock('../../../../src/backup/create/backup-method.ts', () => ({ planBackupByMethod: async () => ({ notes: [] }) }))
-vi.mock('../../../../src/cluster/discovery/zookeeper-session.ts', () => ({
+vi.mock('../../../../src/cluster/discovery/zookeeper/zookeeper-session.ts', () => ({
   acquireSession: async () => ({ get: async () => ({ data: Buffer.from(newId) }), close() {} }),
 }))
 const newId = 'bb22cc33-0000-4000-8000-00000000beef'

@@ -1,7 +1,7 @@
 // What a recovery makes of data that a master does not deliver.
 import { expect, test, vi } from 'vitest'
 import { SshConnectionLostError } from '../../../../src/clients/ssh/errors.ts'
-import * as node from '../../../../src/cluster/discovery/node.ts'
+import * as node from '../../../../src/cluster/discovery/nodes/node.ts'
 import * as masterData from '../../../../src/operations/recover/master-data.ts'
 import { surveyMasters } from '../../../../src/operations/recover/survey.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'

@@ -4,7 +4,7 @@ import { runDcosChecksScript } from '../../../../src/cluster/dcos/check-runner.t
 import { hostFactsForUpgradeScript } from '../../../../src/cluster/dcos/host-facts.ts'
 import { nodeStatusScript } from '../../../../src/cluster/dcos/node.ts'
 import { diagnoseEtcdScript } from '../../../../src/cluster/dcos/programs.ts'
-import { agentElectionScript, masterElectionScript } from '../../../../src/cluster/discovery/election-survey.ts'
+import { agentElectionScript, masterElectionScript } from '../../../../src/cluster/discovery/nodes/election-survey.ts'
 import { hostProbesScript } from '../../../../src/cluster/next-start/probes.ts'
 import { unitStartsScript } from '../../../../src/cluster/next-start/units.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'

@@ -8,7 +8,7 @@ import { readScript } from '../../../../../src/base/shell/script.ts'
 import { applyMemberEdit } from '../../../../../src/cluster/config/edit-members.ts'
 import { loadClusterFile } from '../../../../../src/cluster/config/load.ts'
 import { parseKeyValues } from '../../../../../src/cluster/dcos/key-values.ts'
-import { refuseIfSettingsChanged } from '../../../../../src/cluster/discovery/changed-settings.ts'
+import { refuseIfSettingsChanged } from '../../../../../src/cluster/discovery/zookeeper/changed-settings.ts'
 import { verifyAddressOfChangingMember } from '../../../../../src/cluster/ensemble/identity.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../../../src/formats/zookeeper/zoo-cfg.ts'
 import {

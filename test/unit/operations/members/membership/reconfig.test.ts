@@ -1,11 +1,11 @@
 // What a reconfig sends, given the list that ZooKeeper runs with.
 import { expect, test, vi } from 'vitest'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { withBatchClient } from '../../../../../src/cluster/discovery/zookeeper-batch-client.ts'
+import { withBatchClient } from '../../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { reconfigHandler } from '../../../../../src/operations/members/membership/reconfig.ts'
 import { server } from './quorum-model.ts'
 
-vi.mock('../../../../../src/cluster/discovery/zookeeper-batch-client.ts')
+vi.mock('../../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts')
 
 /** Returns the list that ZooKeeper runs with after server 3 was to be removed from `lines`. */
 async function removeThird(lines: readonly string[]) {

@@ -21,7 +21,7 @@ import { archiveOf, etcdMasters } from './etcd-masters.ts'
 import { optionsFor } from './folder-masters.ts'
 
 const znode = vi.hoisted(() => ({ createdBy: undefined as string | undefined }))
-vi.mock('../../../../../src/cluster/discovery/zookeeper-session.ts', async original => ({
+vi.mock('../../../../../src/cluster/discovery/zookeeper/zookeeper-session.ts', async original => ({
   ...(await original<object>()),
   withZookeeperSession: (_: unknown, work: (session: object) => unknown) =>
     work({

@@ -3,7 +3,7 @@
 import { describe, expect, test, vi } from 'vitest'
 import { resumablePlanFields } from '../../../../../runbooks/common.ts'
 import { servicesReturnGate } from '../../../../../runbooks/restore-zookeeper.ts'
-import { readLiveSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { readLiveSchedulerZnodes } from '../../../../../src/cluster/discovery/mesos/volumes.ts'
 import { findRedeployments, findRestarts } from '../../../../../src/operations/restore/schedulers/find-restarts.ts'
 import { assessVolumes } from '../../../../../src/operations/restore/volumes/survey.ts'
 import { applyConsent, listMissingAcceptances } from '../../../../../src/plan/consent.ts'
@@ -21,7 +21,7 @@ import {
   type Tree,
 } from '../volumes/recorded.ts'
 
-vi.mock('../../../../../src/cluster/discovery/volumes.ts', { spy: true })
+vi.mock('../../../../../src/cluster/discovery/mesos/volumes.ts', { spy: true })
 
 const kafka = { name: 'data/kafka', role: 'data', frameworkId: 'F2', isLabelled: true }
 

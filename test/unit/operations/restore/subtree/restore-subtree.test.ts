@@ -13,7 +13,7 @@ import { openBackupObjectPinnedByDigest } from '../../../../../src/backup/read/o
 import { OperationError } from '../../../../../src/base/errors.ts'
 import type { Host } from '../../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
-import { compareMembersAtPath } from '../../../../../src/cluster/discovery/compare-members.ts'
+import { compareMembersAtPath } from '../../../../../src/cluster/discovery/zookeeper/compare-members.ts'
 import * as inspect from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../../../src/formats/zookeeper/open-archive.ts'
 import { readTransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'

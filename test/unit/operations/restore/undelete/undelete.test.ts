@@ -1,7 +1,7 @@
 // @module-tag heavy
 // Which deletion `--undelete` undoes, and what it does where the members' files don't reach back.
 import { describe, expect, test, vi } from 'vitest'
-import { fetchZookeeperState } from '../../../../../src/cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperState } from '../../../../../src/cluster/discovery/zookeeper/zookeeper-server.ts'
 import { parseDataFileNames } from '../../../../../src/formats/zookeeper/choose-files.ts'
 import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { resumablePlanFields } from '../../../../../runbooks/common.ts'
 import { getSuggestedArgs } from '../../../../../src/base/text/suggestion.ts'
-import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/volumes.ts'
+import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../../../src/cluster/discovery/mesos/volumes.ts'
 import { createJournal } from '../../../../../src/engine/journal-file.ts'
 import { getRunsFolder } from '../../../../../src/engine/runs.ts'
 import { systemClock } from '../../../../../src/engine/system-clock.ts'
@@ -43,7 +43,7 @@ import {
   without,
 } from './recorded.ts'
 
-vi.mock('../../../../../src/cluster/discovery/volumes.ts', { spy: true })
+vi.mock('../../../../../src/cluster/discovery/mesos/volumes.ts', { spy: true })
 
 beforeEach(() => {
   vi.stubEnv('XDG_STATE_HOME', scratch())

@@ -1,0 +1,4 @@
+# Prints an agent's own ports, and tries those in the arguments.
+. ../../../host/scripts/ports.sh
+sayListeningPorts
+probePorts "$@"

@@ -1,4 +1,0 @@
-# Prints an agent's own ports, and tries those in the arguments.
-. ../../host/scripts/ports.sh
-sayListeningPorts
-probePorts "$@"

@@ -1,0 +1,175 @@
+// Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
+
+import { setTimeout as pause } from 'node:timers/promises'
+import { errorMessage } from '../../../base/errors.ts'
+import { formatCount, formatFullList } from '../../../base/text/format.ts'
+import { countChangedZnodes, type ZnodeChangeTallies } from '../../../formats/zookeeper/changed-znodes.ts'
+import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
+import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
+import { loadTreeLikeServer } from '../../../formats/zookeeper/loaded-tree.ts'
+import { spillZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
+import { fingerprintTree, type TreeComparisonRule } from '../../../formats/zookeeper/znode-digest.ts'
+import {
+  isMajorityGroup,
+  type MemberComparison,
+  type MembersWithSameData,
+  sortMemberGroups,
+  type UncomparedMember,
+} from '../../../plan/facts/member-comparison.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import type { ClusterContext } from '../../context/cluster-context.ts'
+import { listZookeeperVoters } from '../../context/kind.ts'
+import { checkMemberFiles, type FilesVerdict } from './member-files.ts'
+import { NoFirstFileError, streamZookeeperHotCopy } from './zookeeper-copy.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
+
+export interface MembersWithSameTree extends MembersWithSameData {
+  readonly dataTree: DataTree
+  readonly serverVersion: string | undefined
+}
+
+export interface TreeComparison extends MemberComparison {
+  /** The tree of each group, in the order of `groups`. */
+  readonly trees: readonly MembersWithSameTree[]
+  /** True if the files of some members lack data or look so, and those of no other are known to be complete. */
+  readonly isOnlyInMemory: boolean
+}
+
+/** The memory for all members' files together, where the temporary folder has no room for them. */
+export const maxHeldBytes = 2 * 1024 * 1024 * 1024
+const maxTries = 3
+/** A member that hangs holds up the others no longer. */
+const maxTurnMs = 10_000
+
+export async function compareMemberTrees(
+  ctx: ClusterContext,
+  memberNames: readonly NodeName[],
+  signal?: AbortSignal,
+): Promise<TreeComparison> {
+  let hasRetriedFuzzy = false
+  for (let attemptNumber = 1; ; attemptNumber++) {
+    const { comparison, isRace: loadFailedByRace, zxid } = await compareOnce(ctx, memberNames, signal)
+    // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
+    const mayBeFuzzySnapshot: boolean =
+      comparison.groups.length > 1 && !hasRetriedFuzzy && (await queryServers(ctx, memberNames)).zxid !== zxid
+    if (attemptNumber === maxTries || !(loadFailedByRace || mayBeFuzzySnapshot)) return comparison
+    for (const { dataTree } of comparison.trees) dataTree.close()
+    hasRetriedFuzzy ||= mayBeFuzzySnapshot
+  }
+}
+
+async function queryServers(ctx: ClusterContext, memberNames: readonly NodeName[]) {
+  const answers = await Promise.all(
+    memberNames.map(memberName =>
+      fetchZookeeperState(ctx, memberName).then(
+        serverState => ({ name: memberName, ...serverState }),
+        (error: unknown) => ({ name: memberName, reason: errorMessage(error) }),
+      ),
+    ),
+  )
+  const liveServers = answers.flatMap(stateOrReason => ('reason' in stateOrReason ? [] : [stateOrReason]))
+  const silentMembers: readonly UncomparedMember[] = answers.flatMap(answer => ('reason' in answer ? [answer] : []))
+  return { serving: liveServers, silent: silentMembers, zxid: liveServers.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
+}
+
+async function compareOnce(ctx: ClusterContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
+  const { serving, silent, zxid } = await queryServers(ctx, names)
+  const toFailure = (error: unknown) => ({ why: errorMessage(error), isRace: false })
+  const incomplete: UncomparedMember[] = []
+  const verdicts: FilesVerdict[] = []
+  const loadTree = async (served: (typeof serving)[number], copy: ZookeeperDataFiles) => {
+    const verdict = await checkMemberFiles(ctx, served.name, { served, copy, signal })
+    verdicts.push(verdict)
+    if (verdict.answer === 'no') {
+      incomplete.push({ name: served.name, reason: verdict.reason })
+      // If it may serve their tree, that is compared, but has no vote.
+      if (!verdict.mayBeServed) return { why: verdict.reason, isRace: false }
+    }
+    return loadTreeLikeServer(copy, zxid)
+  }
+  // All copies begin now. They are fetched in turn, so that one tree is built while the next copy arrives.
+  let previousCopy: Promise<unknown> = Promise.resolve()
+  const copies = serving.map(served => {
+    const { name } = served
+    const opening = streamZookeeperHotCopy(ctx, name, { signal, anyEpoch: true })
+    const copying = Promise.allSettled([
+      opening,
+      Promise.race([previousCopy, pause(maxTurnMs, undefined, { ref: false })]),
+    ])
+      .then(async () => spillZookeeperArchive(await opening, maxHeldBytes / serving.length))
+      .catch((error: unknown) => {
+        if (!(error instanceof NoFirstFileError)) return toFailure(error)
+        incomplete.push({ name, reason: error.reason })
+        return { why: error.reason, isRace: false }
+      })
+    previousCopy = copying
+    return { served, copying }
+  })
+  const failedTreeLoads: { readonly name: NodeName; readonly why: string; readonly isRace: boolean }[] = []
+  const groupByFingerprint = new Map<string, MembersWithSameTree & { readonly members: NodeName[] }>()
+  // One after the other, so that only the trees that differ stay in memory.
+  for (const { served, copying } of copies) {
+    const { name, version: serverVersion } = served
+    const files = await copying
+    const loaded = 'why' in files ? files : await loadTree(served, files).catch(toFailure)
+    if ('why' in loaded) {
+      if ('close' in files) files.close?.()
+      failedTreeLoads.push({ name, ...loaded })
+      continue
+    }
+    const { state: dataTree } = loaded
+    const fingerprint = copies.length > 1 ? await fingerprintTree(dataTree, sameData) : ''
+    const group = groupByFingerprint.get(fingerprint) ?? {
+      members: [],
+      znodes: dataTree.totals.znodes,
+      dataTree,
+      serverVersion,
+    }
+    groupByFingerprint.set(fingerprint, group)
+    if (group.members.push(name) > 1) dataTree.close()
+  }
+  const voters = listZookeeperVoters(ctx)
+  const withVotes = (group: MembersWithSameTree) => ({
+    ...group,
+    members: group.members.filter(member => !incomplete.some(({ name }) => name === member)),
+    group,
+  })
+  const votingGroups = sortMemberGroups([...groupByFingerprint.values()].map(withVotes), voters)
+  const sortedGroups = votingGroups.map(({ group }) => group)
+  const [mainGroup, ...otherGroups] = sortedGroups
+  const comparison: TreeComparison = {
+    trees: sortedGroups,
+    isOnlyInMemory:
+      (incomplete.length > 0 || verdicts.some(({ signOfMissingLog }) => signOfMissingLog)) &&
+      !verdicts.some(({ answer }) => answer === 'yes'),
+    groups: sortedGroups.map(({ members }) => members),
+    hasMajority: isMajorityGroup(votingGroups[0], voters),
+    differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => describeGroup(group, mainGroup))) : [],
+    notCompared: [...silent, ...failedTreeLoads.map(({ name, why }) => ({ name, reason: why }))],
+    incomplete: names.flatMap(member => incomplete.filter(({ name }) => name === member)),
+  }
+  return { comparison, zxid, isRace: failedTreeLoads.some(({ isRace }) => isRace) }
+}
+
+/**
+ * Each server keeps /zookeeper by itself. ZooKeeper 3.4 may replay a parent's pzxid and cversion differently on each
+ * member (ZOOKEEPER-3249), so only the stat's mzxid is compared.
+ */
+export const sameData: TreeComparisonRule = { isWanted: key => !/^\/zookeeper(\/|$)/.test(key), statFields: ['mzxid'] }
+
+const describeGroup = async ({ members, dataTree }: MembersWithSameTree, main: MembersWithSameTree): Promise<string> =>
+  formatDifferences(members, main.members, await countChangedZnodes(main.dataTree, dataTree, sameData))
+
+export function formatDifferences(
+  divergedNames: readonly NodeName[],
+  mainNames: readonly NodeName[],
+  { deleted, created, modified }: ZnodeChangeTallies,
+): string {
+  const differenceCountTexts = Object.entries({ missing: deleted, extra: created, changed: modified })
+    .flatMap(([kind, { count, examples }]) => examples.slice(0, 1).map(example => ({ kind, count, example })))
+    .sort((a, b) => (a.example < b.example ? -1 : 1))
+    .map(({ kind, count, example }) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`)
+  const differsOrDiffer = divergedNames.length === 1 ? 'differs' : 'differ'
+  return `${formatFullList(divergedNames)} ${differsOrDiffer} from ${formatFullList(mainNames)}: ${differenceCountTexts.join(', ')}`
+}
