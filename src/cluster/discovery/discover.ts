@@ -15,7 +15,7 @@ import type {
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { discoverComponentsToBackUp } from './dcos-services/components.ts'
+import { discoverComponentsToBackUp } from './components/components.ts'
 import { findLeadersByMaster } from './leaders.ts'
 import { findMarathonLeader } from './marathon/marathon.ts'
 import { discoverAgents } from './mesos/mesos-leader.ts'

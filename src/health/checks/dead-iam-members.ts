@@ -8,7 +8,7 @@ import {
   failsDcosCheck,
   fetchIamMembership,
   findLivingMember,
-} from '../../cluster/discovery/dcos-services/iam-members.ts'
+} from '../../cluster/discovery/components/iam-members.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
 export const withDeadIamMembers = (copiesCheck: HealthCheck): HealthCheck => ({

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { findMasterWithUnhealthyEtcd } from '../../cluster/discovery/dcos-services/etcd-health.ts'
+import { findMasterWithUnhealthyEtcd } from '../../cluster/discovery/components/etcd-health.ts'
 import { fetchMarathonLeaderAddress, listServicesLedByMaster } from '../../cluster/discovery/leaders.ts'
 import { pingMarathonOnNode } from '../../cluster/discovery/marathon/marathon.ts'
 import { findMastersWithLostReplicatedLogs } from '../../cluster/discovery/mesos/lost-logs.ts'

@@ -14,7 +14,7 @@ import {
   fetchPackageUpgradeTargets,
   fetchPackageVersions,
   type PackageRelease,
-} from '../../cluster/discovery/dcos-services/cosmos.ts'
+} from '../../cluster/discovery/components/cosmos.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
 import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/nodes/dcos-versions.ts'
 import {

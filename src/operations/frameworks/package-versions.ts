@@ -1,6 +1,6 @@
 // Compares package versions, finds upgrade paths, and knows which versions DC/OS requires.
 
-import type { PackageRelease } from '../../cluster/discovery/dcos-services/cosmos.ts'
+import type { PackageRelease } from '../../cluster/discovery/components/cosmos.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 
 const prereleasePattern = /-(alpha|beta|rc).*/i

@@ -24,7 +24,7 @@ import {
   createCosmosClient,
   fetchPackageRelease,
   type PackageRelease,
-} from '../../cluster/discovery/dcos-services/cosmos.ts'
+} from '../../cluster/discovery/components/cosmos.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes } from '../../plan/notes.ts'

@@ -11,7 +11,7 @@ import {
   runDcosChecksScript,
 } from '../../dcos/check-runner.ts'
 import { buildSudoExecCommand } from '../../dcos/units.ts'
-import { explainByDeadIamMembers, findMastersAwaitingIam } from '../../discovery/dcos-services/iam-members.ts'
+import { explainByDeadIamMembers, findMastersAwaitingIam } from '../../discovery/components/iam-members.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../discovery/nodes/node.ts'
 import { createSharedAnswers } from '../../discovery/request-cache.ts'
 import type { GateCheck } from '../checker.ts'

@@ -18,7 +18,7 @@ import {
 import { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import { type AppDefinition, appDefinitionSchema, marathonGroupSchema } from '../../../clients/marathon/groups.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { createCosmosClient, renderPackageApp } from '../../../cluster/discovery/dcos-services/cosmos.ts'
+import { createCosmosClient, renderPackageApp } from '../../../cluster/discovery/components/cosmos.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon.ts'
 import type { AppDefinitionSource, CosmosPackageSource } from '../../../plan/actions/app.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'

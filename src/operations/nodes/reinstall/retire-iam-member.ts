@@ -8,7 +8,7 @@ import {
   fetchIamMembership,
   findLivingMember,
   type IamMembership,
-} from '../../../cluster/discovery/dcos-services/iam-members.ts'
+} from '../../../cluster/discovery/components/iam-members.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/nodes/node.ts'
 
 /** The gate before the step has waited for the copies, but members write their reports only every ten seconds. */

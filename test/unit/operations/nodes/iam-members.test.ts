@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { explainByDeadIamMembers } from '../../../../src/cluster/discovery/dcos-services/iam-members.ts'
+import { explainByDeadIamMembers } from '../../../../src/cluster/discovery/components/iam-members.ts'
 import { getHealthChecksForClusterKind } from '../../../../src/health/checks/index.ts'
 import { retireIamMemberHandler } from '../../../../src/operations/nodes/reinstall/retire-iam-member.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
