@@ -2,29 +2,16 @@
 
 import { existsSync } from 'node:fs'
 import { Args, Command, Flags, type Interfaces } from '@oclif/core'
+import type { CommandReport } from '../base/command-report.ts'
 import { showDebugLog } from '../base/debug-log.ts'
-import { DcosctlError, type ErrorCode, exitCodes, usageError } from '../base/errors.ts'
+import { DcosctlError, type ErrorCode, exitCodes, getExitCode, toErrorJson, usageError } from '../base/errors.ts'
 import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
 import { type Suggestion, setSuggestedAgeKey, setSuggestedConfig } from '../base/text/suggestion.ts'
 import { canRedrawTerminal, writeStderr, writeStdout } from '../base/text/terminal.ts'
+import { requiredClusterFeatureKey } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
-import { requiredClusterFeatureKey } from './cluster-kinds.ts'
-import {
-  type ErrorDisplayOptions,
-  formatErrorText,
-  formatRefusalAsQuestion,
-  getExitCode,
-  supportsColours,
-  toErrorJson,
-} from './failure.ts'
+import { type ErrorDisplayOptions, formatErrorText, formatRefusalAsQuestion, supportsColours } from './failure.ts'
 import { outWithoutPlanError, planFileExistsError, planFlags, windowFlag } from './run-flags.ts'
-
-/** A command's result as text and as JSON, with the error if it failed. */
-export interface CommandReport<Json> {
-  readonly text: string
-  readonly json: Json
-  readonly error: DcosctlError | undefined
-}
 
 export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): string =>
   [
@@ -172,7 +159,7 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override async catch(cause: Error): Promise<void> {
-    const { toUserFacingError } = await import('./operator-error.ts')
+    const { toUserFacingError } = await import('../cluster/context/operator-error.ts')
     const { toMistypedInputError } = await import('./did-you-mean.ts')
     const flags = Object.keys({ ...this.ctor.baseFlags, ...this.ctor.flags })
     const error =

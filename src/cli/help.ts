@@ -1,7 +1,7 @@
 // The help: the commands by job, and for each command the kinds of clusters that it supports.
 import { type Command, Help } from '@oclif/core'
+import { formatClusterKindsWithFeature } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
-import { formatClusterKindsWithFeature } from './cluster-kinds.ts'
 
 /** Each command and topic, under the job that it serves. */
 const commandsByJob: Readonly<Record<string, Readonly<Record<string, string>>>> = {

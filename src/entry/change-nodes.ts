@@ -1,9 +1,9 @@
 // The commands that change nodes: most of `node`, and `agent forget`.
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
-import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
-import { whoami } from '../cli/whoami.ts'
+import { assertClusterHasFeature } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { whoami } from '../cluster/lock/whoami.ts'
 import type { MaintainFlags } from '../operations/maintain/request.ts'
 import { type ConfigureFlags, planConfigure } from '../operations/members/configure/plan.ts'
 import type { EnsembleUpgradeFlags } from '../operations/members/upgrade-request.ts'

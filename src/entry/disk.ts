@@ -1,8 +1,8 @@
 // `dcosctl disk`.
 
+import { toErrorJson } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { toErrorJson } from '../cli/failure.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withCluster } from '../cluster/open.ts'
 import { describeNothingToDelete, formatDiskReport } from '../operations/disk/disk-text.ts'

@@ -1,11 +1,10 @@
 // The `node` commands that make no plan: `list`, `diff`, `trust`, `logs` and `exec`.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DcosctlError, errorMessage, usageError } from '../base/errors.ts'
+import { DcosctlError, errorMessage, toErrorJson, usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { toErrorJson } from '../cli/failure.ts'
 import { watchForWriteFailure } from '../cli/progress/stream-failure.ts'
 import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'

@@ -3,7 +3,7 @@
 import { otherReleaseRisk, outageRisk } from '../../runbooks/member-by-member.ts'
 import { DcosctlError, usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withCluster } from '../cluster/open.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'

@@ -1,8 +1,8 @@
 // `dcosctl upgrade`, for DC/OS and for an ensemble.
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
-import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
+import { assertClusterHasFeature } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withCluster } from '../cluster/open.ts'

@@ -1,8 +1,8 @@
 // Answers "can we upgrade now?" by running an upgrade's initial checks once. Changes nothing.
 
+import type { CommandReport } from '../base/command-report.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion, OperationError } from '../base/errors.ts'
 import { suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
-import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findPreparedScript } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'

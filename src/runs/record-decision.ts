@@ -3,7 +3,7 @@
 import { refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { writeStderr } from '../base/text/terminal.ts'
-import { formatUserAtHost } from '../cli/whoami.ts'
+import { formatUserAtHost } from '../cluster/lock/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
 import { createOverrideGateEvent, createResolveStepEvent, type StepResolution } from '../engine/operator-decisions.ts'

@@ -1,7 +1,7 @@
 // Makes a plan, or refuses it once for all the flags that it lacks.
 
 import { DcosctlError, mergeRefusals } from '../base/errors.ts'
-import { whoami } from '../cli/whoami.ts'
+import { whoami } from '../cluster/lock/whoami.ts'
 import { applyConsent, type ConsentFlags } from '../plan/consent.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { willPromptForConfirmation } from './confirm.ts'

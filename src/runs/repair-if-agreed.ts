@@ -1,7 +1,7 @@
 // Offers to repair a node on which an upgrade was cut off, and then continues the run.
 import { canPromptUser, promptUser } from '../cli/prompt-user.ts'
-import { formatUserAtHost } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { formatUserAtHost } from '../cluster/lock/whoami.ts'
 import { findStep } from '../engine/plan-parts.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { loadRun } from './find-run.ts'

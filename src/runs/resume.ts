@@ -2,11 +2,11 @@
 
 import { type DcosctlError, errorMessage, refusedError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import { formatUserAtHost, whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseIfSettingsChanged } from '../cluster/discovery/zookeeper/changed-settings.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { isSameProcessAlive } from '../cluster/lock/process-alive.ts'
+import { formatUserAtHost, whoami } from '../cluster/lock/whoami.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import type { ResumeOrAdopt } from '../cluster/lock/zookeeper-and-disks.ts'
 import { cleanUpAndAbandonRun, executeResumedRun } from '../engine/engine.ts'

@@ -1,11 +1,11 @@
 // Releases stale locks of ended runs and of killed processes on this workstation, unless the operator has to decide.
 
 import { existsSync } from 'node:fs'
-import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { resumeDiskLock } from '../cluster/lock/disks/disk-lock.ts'
 import { isProcessAlive } from '../cluster/lock/process-alive.ts'
 import { hasRunReleasedDiskLock, releaseLockWithNewSession } from '../cluster/lock/release.ts'
+import { whoami } from '../cluster/lock/whoami.ts'
 import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
 import type { LockRecord } from '../cluster/lock/zookeeper/format.ts'
 import { getRunFolder, getRunsFolder, readRun } from '../engine/runs.ts'

@@ -1,8 +1,8 @@
 // Implements `backup schedule`: shows a schedule, or installs it.
 
+import type { CommandReport } from '../base/command-report.ts'
 import { refusedError } from '../base/errors.ts'
 import { type ShellCommand, suggest, toFlags } from '../base/text/suggestion.ts'
-import type { CommandReport } from '../cli/base-command.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { writeFileAtomically } from '../base/files/atomic-write.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
-import { toUserFacingError } from '../cli/operator-error.ts'
+import { toUserFacingError } from '../cluster/context/operator-error.ts'
 import type { ScheduleFile } from './files.ts'
 import { inspectManagedFile } from './managed-file.ts'
 

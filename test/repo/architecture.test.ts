@@ -143,7 +143,7 @@ test('no two files need each other, not even for a type', () => {
 const ownMistakes = [
   'runbooks/change-membership.ts',
   'src/backup/objects/object-source.ts',
-  'src/cli/operator-error.ts',
+  'src/cluster/context/operator-error.ts',
   'src/cluster/config/time-limits.ts',
   'src/backup/diff/open-diff-source.ts',
   'src/operations/init/cluster-file.ts',

@@ -1,11 +1,11 @@
 // Copies backups between stores: either one new backup, or every backup that a store lacks.
 
 import { isDeepStrictEqual } from 'node:util'
+import type { CommandReport } from '../../base/command-report.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
-import type { CommandReport } from '../../cli/base-command.ts'
 import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'

@@ -1,9 +1,9 @@
 // Makes `backup remove` leave a record in the store, also for a backup that the store has lost.
 import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { errorMessage } from '../../base/errors.ts'
-import { whoami } from '../../cli/whoami.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { whoami } from '../../cluster/lock/whoami.ts'
 import { getBackupFolder, hasRemains } from '../../store/backup-folder.ts'
 import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { noManifestDigest, planRemoveBackup } from '../prune/plan-remove.ts'

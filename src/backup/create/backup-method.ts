@@ -6,9 +6,8 @@ import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError, toAcceptFlag } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
-import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
-import type { ProgressOutputFormat } from '../../cli/run-flags.ts'
 import { ZookeeperRefusedError } from '../../clients/zookeeper/session/errors.ts'
+import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ContextCache } from '../../cluster/context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -45,7 +44,7 @@ export interface BackupMethodFlags {
   readonly reason?: string | undefined
   readonly unattended?: boolean
   readonly quiet?: boolean | undefined
-  readonly progress?: ProgressOutputFormat | undefined
+  readonly progress?: 'tty' | 'plain' | 'jsonl' | undefined
   /** False to plan for the cluster as it is now. */
   readonly waitsForQuorum?: false
   /** For a caller that needs the answer too. */

@@ -1,7 +1,7 @@
 // Describes an event in one line.
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from '../../plan/part-labels.ts'
 import type { PartId } from '../../plan/types.ts'
-import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from './titles.ts'
 import { describeEarlyClose } from './warnings.ts'
 
 export interface RunEventDescription {

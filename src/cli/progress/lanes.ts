@@ -3,6 +3,7 @@
 import { formatRoughDuration } from '../../base/text/durations.ts'
 import { wasLaneTouched } from '../../engine/lane-progress.ts'
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
+import { withoutNodePrefix } from '../../plan/part-labels.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer } from './durations.ts'
 import {
@@ -13,7 +14,6 @@ import {
   type StatusMark,
 } from './marks.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
-import { withoutNodePrefix } from './titles.ts'
 
 export function buildRollingProgressRow(
   part: RollingPart,

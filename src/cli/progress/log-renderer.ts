@@ -4,11 +4,11 @@
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
+import { createTimeLeftEstimator } from '../../engine/time-left.ts'
+import { getPartLabels, type PlanPartLabel } from '../../plan/part-labels.ts'
 import { listTopLevelParts, type PartId, type RollingPart } from '../../plan/types.ts'
 import { describeRunEvent } from './describe-event.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
-import { createTimeLeftEstimator } from './time-left.ts'
-import { getPartLabels, type PlanPartLabel } from './titles.ts'
 
 /**
  * The maximum width of the column with node and stage names. A longer name pushes the rest of its line to the right.

@@ -4,10 +4,10 @@ import { formatShortList } from '../../base/text/format.ts'
 import { describeWaits } from '../../base/text/pending-waits.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { describeFinding } from '../../engine/gate.ts'
+import { getPartLabels, type PlanPartLabel } from '../../plan/part-labels.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { firstNoticeMs, formatNotice, lookForLongWaitsMs, nextNoticeMs } from './notices.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
-import { getPartLabels, type PlanPartLabel } from './titles.ts'
 
 /** After a notice, the next ones are held back this long, so that many nodes share a line. */
 const gatherNoticesMs = 5000

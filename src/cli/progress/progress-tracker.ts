@@ -3,9 +3,9 @@
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { describeFinding } from '../../engine/gate.ts'
 import { createInitialRunState, createRunStateTracker, type RunState } from '../../engine/state.ts'
+import { createTimeLeftEstimator, type TimeLeftEstimator } from '../../engine/time-left.ts'
+import { getPartLabels, type PlanPartLabel } from '../../plan/part-labels.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
-import { createTimeLeftEstimator, type TimeLeftEstimator } from './time-left.ts'
-import { getPartLabels, type PlanPartLabel } from './titles.ts'
 import { findWarning, formatWarning } from './warnings.ts'
 
 /** The latest status text of a part. */

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../base/text/durations.ts'
 import { getPartOrThrow } from '../../engine/state.ts'
+import { appendDetailsToTitle } from '../../plan/part-labels.ts'
 import type { Gate, LanePart, PartId, PlanPart, Step } from '../../plan/types.ts'
 import { formatPartTimer } from './durations.ts'
 import { buildRollingProgressRow } from './lanes.ts'
@@ -13,7 +14,6 @@ import {
   type StatusMark,
 } from './marks.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
-import { appendDetailsToTitle } from './titles.ts'
 
 export interface ProgressScreenContent {
   readonly header: readonly string[]

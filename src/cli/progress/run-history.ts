@@ -1,7 +1,7 @@
 // Derives a run's timeline from its journal: the work on each node, the pauses and the operator's decisions. Pure.
 import type { JournaledEvent, RunStopReason } from '../../engine/events.ts'
+import { getPartLabels } from '../../plan/part-labels.ts'
 import type { PartId } from '../../plan/types.ts'
-import { getPartLabels } from './titles.ts'
 
 type Started = Extract<JournaledEvent, { event: 'run-started' }>
 

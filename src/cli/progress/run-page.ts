@@ -5,11 +5,11 @@ import { toPrintableLine } from '../../base/text/one-line.ts'
 import { toStoredSuggestion } from '../../base/text/suggestion.ts'
 import type { JournaledEvent } from '../../engine/events.ts'
 import type { RunState } from '../../engine/state.ts'
+import { getPartLabels } from '../../plan/part-labels.ts'
 import { describeRunEvent } from './describe-event.ts'
 import { type Html, html, htmlDefinitionList, htmlPage, htmlTable } from './html.ts'
 import { describeNodeProgress } from './node-progress.ts'
 import { buildRunTimeline, createTimeScaleWithoutPauses, type RunPause, type RunTimeline } from './run-history.ts'
-import { getPartLabels } from './titles.ts'
 
 /** The most events in the log at the end of the page, so that a browser can handle it. */
 const maxLogEvents = 5000

@@ -3,7 +3,7 @@
 import { refusedError } from '../../base/errors.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { shell } from '../../base/text/suggestion.ts'
-import { shellRequiredError } from '../../cli/cluster-kinds.ts'
+import { shellRequiredError } from '../config/cluster-kinds.ts'
 import { createDirectClientPort } from './client-port.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
 import { createViaClientPort, logInVia } from './container-port.ts'

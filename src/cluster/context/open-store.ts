@@ -8,13 +8,13 @@ import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { getUserName } from '../../base/user-name.ts'
+import { getStateFolder } from '../../engine/runs.ts'
+import type { Store } from '../../store/store.ts'
 import {
   assertClusterHasFeature,
   type FlagsWithRequiredClusterFeature,
   requiredClusterFeatureKey,
-} from '../../cli/cluster-kinds.ts'
-import { getStateFolder } from '../../engine/runs.ts'
-import type { Store } from '../../store/store.ts'
+} from '../config/cluster-kinds.ts'
 import { listConfigLocations, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { openGivenSigningKey, openSigningKeys, type SigningKeys } from '../config/signing.ts'

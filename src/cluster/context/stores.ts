@@ -1,6 +1,7 @@
 // The stores of a cluster: the main one, and those under `copies`.
 
-import { DcosctlError, OperationError, usageError } from '../../base/errors.ts'
+import type { CommandReport } from '../../base/command-report.ts'
+import { DcosctlError, OperationError, toErrorJson, usageError } from '../../base/errors.ts'
 import { trackPendingStoreCall } from '../../base/pending-calls.ts'
 import {
   addStoreFlag,
@@ -10,12 +11,10 @@ import {
   whileSuggestingStore,
 } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import type { CommandReport } from '../../cli/base-command.ts'
-import { toErrorJson } from '../../cli/failure.ts'
-import { toUserFacingError } from '../../cli/operator-error.ts'
 import { type ClusterFile, mainStoreName } from '../config/schema.ts'
 import type { BackupStoreContext, ClusterContext } from './cluster-context.ts'
 import { openStore } from './open-store.ts'
+import { toUserFacingError } from './operator-error.ts'
 
 export const listCopyStoreNames = ({ file }: Pick<ClusterContext, 'file'>): readonly string[] =>
   Object.keys(file.copies ?? {})

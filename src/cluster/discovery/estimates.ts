@@ -1,10 +1,10 @@
 // Estimates the time for one node: from earlier runs on this host, else from the time limits.
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createTimeLeftEstimator } from '../../cli/progress/time-left.ts'
 import { listDisplayedEvents } from '../../engine/journal.ts'
 import { readJournal } from '../../engine/journal-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
+import { createTimeLeftEstimator } from '../../engine/time-left.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'

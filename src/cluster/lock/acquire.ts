@@ -4,7 +4,6 @@ import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { whoami } from '../../cli/whoami.ts'
 import {
   isAccessDenied,
   SessionExpiredError,
@@ -28,6 +27,7 @@ import {
   openLockSession,
   refuseIfRunIsActiveInZookeeper,
 } from './session.ts'
+import { whoami } from './whoami.ts'
 import { ClusterLockedError, LockNotHeldError } from './zookeeper/errors.ts'
 import type { LockOwner, LockRecord, ReadLockRecord } from './zookeeper/format.ts'
 import { listReadLocks, readLockState } from './zookeeper/lock-state.ts'

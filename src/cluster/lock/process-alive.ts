@@ -1,7 +1,7 @@
 // Tells whether a process on this machine is alive.
 import { readFileSync } from 'node:fs'
 import { hasErrorCode } from '../../base/errors.ts'
-import { whoami } from '../../cli/whoami.ts'
+import { whoami } from './whoami.ts'
 
 export function isProcessAlive(pid: number): boolean {
   const status = readProcessStatus(pid)

@@ -4,7 +4,6 @@
 
 import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import { whoami } from '../../cli/whoami.ts'
 import {
   isAccessDenied,
   SessionExpiredError,
@@ -32,6 +31,7 @@ import {
   openLockSession,
   reopenLockSession,
 } from './session.ts'
+import { whoami } from './whoami.ts'
 import { ClusterLockedError, LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithZookeeperSession {

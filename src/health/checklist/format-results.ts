@@ -12,9 +12,9 @@ import {
   suggestsCommand,
   uniqueSuggestions,
 } from '../../base/text/suggestion.ts'
+import { formatTable } from '../../base/text/table.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { formatBulletPoints } from '../../base/text/wrap.ts'
-import { formatTable } from '../../cli/table.ts'
 import { formatCauseSuffix, listSuggestedCommandsForCauses } from '../causes/format-causes.ts'
 import { fullDiskCauseIds, noLoginRule } from '../causes/hosts.ts'
 import type { DiagnosedCause } from '../status/cluster-status.ts'

@@ -1,12 +1,12 @@
 // Runs `dcosctl check`.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import type { CommandReport } from '../../base/command-report.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import type { Severity } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import type { CommandReport } from '../../cli/base-command.ts'
-import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'

@@ -1,8 +1,8 @@
 // Selects health checks by name, and runs them with the limits of the cluster file.
 
 import { usageError } from '../../base/errors.ts'
+import { findClosestWord } from '../../base/text/closest-word.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { findClosestWord } from '../../cli/did-you-mean.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { getHealthChecksForClusterKind } from '../checks/index.ts'
 import { askHealthChecks } from './ask-in-parallel.ts'

@@ -1,8 +1,8 @@
 // Formats the text page of `dcosctl status`.
 
 import type { Suggestion } from '../../base/text/suggestion.ts'
+import { formatTable } from '../../base/text/table.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
-import { formatTable } from '../../cli/table.ts'
 import { formatCauseLines, listClues } from '../causes/format-causes.ts'
 import { formatLabeledParagraph } from './backup-status.ts'
 import { activeRunCauseId, type ClusterStatus, type DiagnosedCause } from './cluster-status.ts'

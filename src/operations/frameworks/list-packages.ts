@@ -4,8 +4,8 @@ import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
+import { formatTable } from '../../base/text/table.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
-import { formatTable } from '../../cli/table.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {

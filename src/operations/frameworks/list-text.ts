@@ -2,8 +2,8 @@
 
 import { formatBytes, formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { formatTable } from '../../base/text/table.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
-import { formatTable } from '../../cli/table.ts'
 import { getPersistentVolumeId } from '../../clients/mesos/reservations.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DiscoveredFrameworks } from './discover-frameworks.ts'

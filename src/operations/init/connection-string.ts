@@ -9,11 +9,11 @@ import {
   usageError,
 } from '../../base/errors.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
-import { toUserFacingError } from '../../cli/operator-error.ts'
 import { toAdviceWithFlags } from '../../clients/zookeeper/session/login-advice.ts'
 import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../cluster/context/open.ts'
+import { toUserFacingError } from '../../cluster/context/operator-error.ts'
 import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/zookeeper/top-znodes.ts'
 import {
   AwaitingQuorumError,

@@ -3,7 +3,7 @@
 import { buildMemberMaintenancePlan } from '../../../runbooks/maintain-members.ts'
 import { copyBackupSteps } from '../../../runbooks/upgrade.ts'
 import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
-import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assertSudoIsOn } from '../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'

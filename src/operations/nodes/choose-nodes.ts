@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-leader.ts'

@@ -1,10 +1,10 @@
 // Implements `node diff`: shows all that differs between a node and its last healthy record, or a peer.
 
+import type { CommandReport } from '../../base/command-report.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatCount, formatUtcMinute } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
-import type { CommandReport } from '../../cli/base-command.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { compareTwoNodes, findNodeChanges, type NodeComparison } from '../../cluster/discovery/nodes/node-changes.ts'
 import { describeFactChange } from '../../cluster/host/fact-changes.ts'

@@ -1,8 +1,8 @@
 // Formats the tables of `dcosctl node list`.
 
+import { formatTable } from '../../base/text/table.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { wrapText } from '../../base/text/wrap.ts'
-import { formatTable } from '../../cli/table.ts'
 import { formatServiceNames } from '../../plan/facts/ranks.ts'
 import type { ListedNode } from './listed-node.ts'
 

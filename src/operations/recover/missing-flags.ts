@@ -3,7 +3,7 @@
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
 import { missingAgeKeyError } from '../../backup/read/pinned-object.ts'
 import { type DcosctlError, type MissingFlag, mergeRefusals } from '../../base/errors.ts'
-import { risksNotAcceptedError } from '../../cli/require-accepted.ts'
+import { risksNotAcceptedError } from '../../plan/require-accepted.ts'
 import type { Risk } from '../../plan/risks.ts'
 import { type Acceptance, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'

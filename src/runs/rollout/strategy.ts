@@ -1,6 +1,6 @@
 // Restarts, upgrades and maintenance, for each kind of cluster.
 
-import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NextLaneChoice } from '../../engine/ports.ts'
 import { planDcosMaintenance } from '../../operations/maintain/plan-dcos.ts'

@@ -2,9 +2,9 @@
 // file in DCOSCTL_CONFIG. Prints what it came to as JSON, then goes on.
 
 import { errorMessage } from '../../../src/base/errors.ts'
-import { whoami } from '../../../src/cli/whoami.ts'
 import { loadConfig } from '../../../src/cluster/context/open-store.ts'
 import { acquireDiskLock } from '../../../src/cluster/lock/disks/disk-lock.ts'
+import { whoami } from '../../../src/cluster/lock/whoami.ts'
 import { withCluster } from '../../../src/cluster/open.ts'
 
 const [run = ''] = process.argv.slice(2)

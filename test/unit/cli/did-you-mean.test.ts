@@ -1,6 +1,7 @@
 // What is suggested to somebody who mistyped a command or a flag.
 import { expect, test } from 'vitest'
-import { findClosestWord, unknownCommandError } from '../../../src/cli/did-you-mean.ts'
+import { findClosestWord } from '../../../src/base/text/closest-word.ts'
+import { unknownCommandError } from '../../../src/cli/did-you-mean.ts'
 
 test.each([
   ['inti', 'init'],

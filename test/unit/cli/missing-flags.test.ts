@@ -6,8 +6,8 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { askForMissingFlags, buildWholeCommand, formatWholeCommand } from '../../../src/cli/missing-flags.ts'
 import { promptUser } from '../../../src/cli/prompt-user.ts'
-import { requireAccepted } from '../../../src/cli/require-accepted.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../../src/cli/run-flags.ts'
+import { requireAccepted } from '../../../src/plan/require-accepted.ts'
 import { repository } from '../../lab/paths.ts'
 
 vi.mock('../../../src/cli/prompt-user.ts', { spy: true })

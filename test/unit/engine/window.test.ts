@@ -1,9 +1,9 @@
 // `--until`: how it is read, and which nodes still start.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { getSuggestedArgs, type Suggestion } from '../../../src/base/text/suggestion.ts'
-import { createTimeLeftEstimator } from '../../../src/cli/progress/time-left.ts'
 import { parseWindowEnd } from '../../../src/cli/window.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import { createTimeLeftEstimator } from '../../../src/engine/time-left.ts'
 import fc from '../../utils/fast-check.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { carefulLane, plan, rolling, stage } from './plans.ts'

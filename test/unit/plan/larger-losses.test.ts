@@ -1,7 +1,6 @@
 // Enlarges each kind of risk after its approval, with the code that plans it.
 import { describe, expect, test } from 'vitest'
 import { dcosctlVersion } from '../../../src/base/version.ts'
-import { requireAccepted } from '../../../src/cli/require-accepted.ts'
 import { parseRegistry } from '../../../src/clients/mesos/registry.ts'
 import { listIdentityRisks } from '../../../src/operations/recover/identify-masters.ts'
 import { judgeTasks } from '../../../src/operations/recover/judge-agents.ts'
@@ -13,6 +12,7 @@ import { listDeviations, listUnapproved } from '../../../src/plan/expected-plan.
 import { listLargerLosses, toLoss, znodeDeletionLoss } from '../../../src/plan/losses.ts'
 import { migrateSavedPlan } from '../../../src/plan/migrate/saved-plan.ts'
 import { lossNote, type Note, toPlanNotes, uncomparedLossNote, warningNote } from '../../../src/plan/notes.ts'
+import { requireAccepted } from '../../../src/plan/require-accepted.ts'
 import type { Risk } from '../../../src/plan/risks.ts'
 import { assess, backup, change, empty, stopped } from '../operations/restore/applications/recordings.ts'
 

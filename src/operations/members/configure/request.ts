@@ -1,8 +1,8 @@
 // Checks the keys and values that `node configure` is given. Pure.
 
 import { DcosctlError, usageError } from '../../../base/errors.ts'
+import { findClosestWord } from '../../../base/text/closest-word.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { findClosestWord } from '../../../cli/did-you-mean.ts'
 import {
   booleanKeys,
   integerKeys,

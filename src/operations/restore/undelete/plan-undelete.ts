@@ -3,7 +3,7 @@
 import { DcosctlError, ignoreMissing, refusedError, usageError } from '../../../base/errors.ts'
 import { type Suggestion, suggest, toFlags } from '../../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../../base/text/waiting.ts'
-import { shellRequiredError } from '../../../cli/cluster-kinds.ts'
+import { shellRequiredError } from '../../../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { listMastersWithShell } from '../../../cluster/context/kind.ts'
 import { getBackupCatalog } from '../../../cluster/discovery/store/newest-backup.ts'

@@ -1,6 +1,6 @@
 // Chooses how ZooKeeper is restored and rebuilt in this kind of cluster.
 
-import { shellRequiredError } from '../../../cli/cluster-kinds.ts'
+import { shellRequiredError } from '../../../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { selectByClusterKind } from '../../../plan/facts/cluster-kind.ts'
 import { planPathRestoreBelowChroot, planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'

@@ -1,11 +1,11 @@
 // Lists all problems that a rehearsal has found.
 
+import type { CommandReport } from '../../../base/command-report.ts'
 import { DcosctlError } from '../../../base/errors.ts'
 import { redactUrl } from '../../../base/redact-url.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
-import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
 import { getNoteText } from '../../../plan/notes.ts'

@@ -2,7 +2,7 @@
 import type { Command, Config } from '@oclif/core'
 import { formatFullList } from '../../../../src/base/text/format.ts'
 import { BaseCommand } from '../../../../src/cli/base-command.ts'
-import { formatClusterKindsWithFeature } from '../../../../src/cli/cluster-kinds.ts'
+import { formatClusterKindsWithFeature } from '../../../../src/cluster/config/cluster-kinds.ts'
 import { code, formatPage, formatTable } from './markdown.ts'
 
 const globalFlags = Object.keys(BaseCommand.baseFlags)

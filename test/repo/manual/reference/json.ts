@@ -170,7 +170,7 @@ const answers: readonly Answer[] = [
   },
   {
     title: 'An error',
-    source: ['src/cli/failure.ts', 'toErrorJson'],
+    source: ['src/base/errors.ts', 'toErrorJson'],
     intro:
       'A command that has no other answer prints this. It then has none of the fields above, so test the exit code first.',
     fields: {

@@ -1,8 +1,8 @@
 // The lines of a run, for logs.
 import { expect, test } from 'vitest'
 import { createLogRenderer } from '../../../../src/cli/progress/log-renderer.ts'
-import { appendDetailsToTitle } from '../../../../src/cli/progress/titles.ts'
 import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
+import { appendDetailsToTitle } from '../../../../src/plan/part-labels.ts'
 import { planOf, recordedRun, recorder } from './recorded-run.ts'
 
 /** What a renderer writes of these events, after it was told what had passed. */

@@ -8,7 +8,6 @@ import { join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import {
   AuthFailedError,
   ZookeeperRefusedError,
@@ -17,6 +16,7 @@ import {
 import { openZookeeperSession } from '../../../../src/clients/zookeeper/session/session.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
+import { toUserFacingError } from '../../../../src/cluster/context/operator-error.ts'
 import { provesServiceDown } from '../../../../src/cluster/discovery/outage.ts'
 import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import {

@@ -1,8 +1,8 @@
 // "Does it fit tonight?", with the plan and the journals that a release left.
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createTimeLeftEstimator } from '../../../../src/cli/progress/time-left.ts'
 import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts'
+import { createTimeLeftEstimator } from '../../../../src/engine/time-left.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { describePlanEstimate, estimateRollingSeconds, listRollingParts } from '../../../../src/plan/estimate.ts'

@@ -1,8 +1,8 @@
 // What a command says that failed while an upgrade restarts masters.
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
+import { toUserFacingError } from '../../../../src/cluster/context/operator-error.ts'
 import { discoverCluster } from '../../../../src/cluster/discovery/discover.ts'
 import { explainOutageByActiveRun } from '../../../../src/cluster/lock/explain-outage.ts'
 import { ClusterBusyError } from '../../../../src/cluster/lock/zookeeper/errors.ts'

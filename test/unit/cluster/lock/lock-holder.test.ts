@@ -2,9 +2,9 @@
 // @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import { errorMessage } from '../../../../src/base/errors.ts'
-import { whoami } from '../../../../src/cli/whoami.ts'
 import { acquireDiskLock, refuseIfLockedOnDisks } from '../../../../src/cluster/lock/disks/disk-lock.ts'
 import { describeLockHolder, findLockHolder } from '../../../../src/cluster/lock/lock-holder.ts'
+import { whoami } from '../../../../src/cluster/lock/whoami.ts'
 import { ClusterBusyError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 import type { LockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'

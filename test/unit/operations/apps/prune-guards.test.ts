@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { whoami } from '../../../../src/cli/whoami.ts'
+import { whoami } from '../../../../src/cluster/lock/whoami.ts'
 import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
 import { applyConsent } from '../../../../src/plan/consent.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'

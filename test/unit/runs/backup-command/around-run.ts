@@ -1,6 +1,6 @@
 // What `dcosctl backup` does before and after its run, around a stand-in for the run.
 import { toStoredSuggestion } from '../../../../src/base/text/suggestion.ts'
-import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
+import { toUserFacingError } from '../../../../src/cluster/context/operator-error.ts'
 import type { BackupRunResult } from '../../../../src/runs/backup-command/fail-over.ts'
 import {
   type BackupNotifier,

@@ -1,5 +1,5 @@
 // Turns Marathon's validation errors into lint findings. The validation itself is in `clients/marathon/rules/`.
-import { findClosestWord } from '../../../../cli/did-you-mean.ts'
+import { findClosestWord } from '../../../../base/text/closest-word.ts'
 import { invalidUriReason } from '../../../../clients/marathon/rules/containers.ts'
 import { appIdPattern } from '../../../../clients/marathon/rules/names.ts'
 import { isNullOrEmpty } from '../../../../clients/marathon/rules/shape.ts'

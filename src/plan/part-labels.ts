@@ -1,5 +1,5 @@
 // Looks up the titles of a plan's parts.
-import type { LanePart, NodeName, PartId, Plan } from '../../plan/types.ts'
+import type { LanePart, NodeName, PartId, Plan } from './types.ts'
 
 export interface PlanPartLabel {
   /** The part's title. In a lane it omits the node's name, which is shown beside it. */

@@ -1,19 +1,19 @@
 // Turns errors of lower layers into errors for the operator; others are internal errors.
 
-import { DcosctlError, errorMessage, nothingChanged, OperationError } from '../base/errors.ts'
-import { capitalize } from '../base/text/one-line.ts'
-import { type Suggestion, suggest } from '../base/text/suggestion.ts'
-import { UnexpectedResponseError } from '../clients/http/service.ts'
-import { NodeError } from '../clients/ssh/errors.ts'
+import { DcosctlError, errorMessage, nothingChanged, OperationError } from '../../base/errors.ts'
+import { capitalize } from '../../base/text/one-line.ts'
+import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import { UnexpectedResponseError } from '../../clients/http/service.ts'
+import { NodeError } from '../../clients/ssh/errors.ts'
 import {
   NoZookeeperServerError,
   SessionExpiredError,
   ZookeeperAnswerError,
   ZookeeperConnectionLostError,
-} from '../clients/zookeeper/session/errors.ts'
-import { ZookeeperNotServingError } from '../clients/zookeeper/session/four-letter.ts'
-import { WrongIdentityError } from '../store/open-object.ts'
-import { StoreError } from '../store/store.ts'
+} from '../../clients/zookeeper/session/errors.ts'
+import { ZookeeperNotServingError } from '../../clients/zookeeper/session/four-letter.ts'
+import { WrongIdentityError } from '../../store/open-object.ts'
+import { StoreError } from '../../store/store.ts'
 
 /**
  * Returns true for a file system error, which has a code such as ENOSPC. Such an error concerns dcosctl's own files on

@@ -1,8 +1,8 @@
 // What an operator reads of an error that a lower layer threw.
 import { expect, test } from 'vitest'
-import { OperationError } from '../../../src/base/errors.ts'
-import { formatErrorText } from '../../../src/cli/failure.ts'
-import { toUserFacingError } from '../../../src/cli/operator-error.ts'
+import { OperationError } from '../../../../src/base/errors.ts'
+import { formatErrorText } from '../../../../src/cli/failure.ts'
+import { toUserFacingError } from '../../../../src/cluster/context/operator-error.ts'
 
 const read = (thrown: unknown) => formatErrorText(toUserFacingError(thrown), { colours: false })
 

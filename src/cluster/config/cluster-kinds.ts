@@ -1,13 +1,13 @@
 // Refuses commands and flags that need a feature that the cluster lacks.
 
-import { type DcosctlError, usageError } from '../base/errors.ts'
-import type { Suggestion } from '../base/text/suggestion.ts'
+import { type DcosctlError, usageError } from '../../base/errors.ts'
+import type { Suggestion } from '../../base/text/suggestion.ts'
 import {
   type ClusterFeature,
   getClusterKindLabelsAndFeatures,
   type HasClusterKind,
   listClusterKindsWithFeature,
-} from '../plan/facts/cluster-kind.ts'
+} from '../../plan/facts/cluster-kind.ts'
 
 /**
  * The key under which parsed flags carry the command's name and the cluster feature that it requires. The feature is

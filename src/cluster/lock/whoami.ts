@@ -1,7 +1,7 @@
 // Identifies the user who runs dcosctl, or the original user under sudo.
 import { hostname } from 'node:os'
-import { getUserName } from '../base/user-name.ts'
-import { sanitizeName } from '../plan/values.ts'
+import { getUserName } from '../../base/user-name.ts'
+import { sanitizeName } from '../../plan/values.ts'
 
 interface ProcessIdentity {
   readonly user: string

@@ -1,10 +1,11 @@
 // Estimates the time left in a node-by-node (`rolling`) part from its finished nodes, or from the plan until there are
 // any.
-import type { TimestampedRunEvent } from '../../engine/events.ts'
-import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../../plan/estimate.ts'
-import type { NodeName, PartId, Plan, RollingPart } from '../../plan/types.ts'
-import { countBottleneckTurns, countTurns } from '../../plan/width.ts'
-import { getPartLabels } from './titles.ts'
+
+import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../plan/estimate.ts'
+import { getPartLabels } from '../plan/part-labels.ts'
+import type { NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
+import { countBottleneckTurns, countTurns } from '../plan/width.ts'
+import type { TimestampedRunEvent } from './events.ts'
 
 interface RollingTimes {
   /** The start time of each node in progress, in milliseconds since the epoch. */

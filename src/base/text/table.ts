@@ -1,8 +1,8 @@
 // Tables that fit 80 columns: text wraps within its column.
 import { stripVTControlCharacters } from 'node:util'
-import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { colourize } from '../base/text/terminal.ts'
-import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
+import { withoutLineBreaks } from '../line-breaks.ts'
+import { colourize } from './terminal.ts'
+import { defaultWrapColumns, wrapText } from './wrap.ts'
 
 /** Formats a text table. `leadingColumnWidths` covers all columns but the last, which gets the remaining space. */
 export function formatTable(

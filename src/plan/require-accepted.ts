@@ -2,8 +2,8 @@
 
 import { type DcosctlError, refusedError } from '../base/errors.ts'
 import { shell, suggest } from '../base/text/suggestion.ts'
-import { matchAcceptances, type Risk } from '../plan/risks.ts'
-import { type Acceptance, type AcceptedRisk, isAccepted } from '../plan/types.ts'
+import { matchAcceptances, type Risk } from './risks.ts'
+import { type Acceptance, type AcceptedRisk, isAccepted } from './types.ts'
 
 /**
  * Returns the acceptances of these risks, for the plan.

@@ -1,7 +1,7 @@
 // Tables: what does not fit wraps within its column, and colours take no room.
 import { expect, test } from 'vitest'
-import { colourize, escapeControlCharacters } from '../../../src/base/text/terminal.ts'
-import { formatTable } from '../../../src/cli/table.ts'
+import { formatTable } from '../../../../src/base/text/table.ts'
+import { colourize, escapeControlCharacters } from '../../../../src/base/text/terminal.ts'
 
 test('a long cell wraps within its column, and a word longer than that is broken, not lost', () => {
   const digest = 'ab'.repeat(32)

@@ -1,7 +1,7 @@
 // The estimate of how long a rolling still takes.
 import { expect, test } from 'vitest'
-import { createTimeLeftEstimator } from '../../../../src/cli/progress/time-left.ts'
-import type { RollingPart } from '../../../../src/plan/types.ts'
+import { createTimeLeftEstimator } from '../../../src/engine/time-left.ts'
+import type { RollingPart } from '../../../src/plan/types.ts'
 
 const minute = 60_000
 
