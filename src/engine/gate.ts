@@ -185,8 +185,10 @@ async function runCheck<C extends CheckData>(
   const checker: GateChecker<C, unknown> = ports.checkers[checkType]
 
   try {
-    const runInfo = getRunInfo(driver)
-    const result = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
+    const run = getRunInfo(driver)
+    const result = await countdown.ask(signal =>
+      checker(check, ports.ctx, { signal, isRetry: wasStepStarted(state, id), run }),
+    )
     if (result === undefined) return undefined
 
     const { observed, suggestion } = result.value

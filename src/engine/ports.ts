@@ -82,13 +82,19 @@ export type GateRunInfo = ExcusedNodes &
     remember?(changes: MemoryChanges): Promise<void>
   }
 
+export interface GateContext {
+  readonly signal: AbortSignal
+  /** True if the step after this gate was started before, and so may have left something broken. */
+  readonly isRetry: boolean
+  readonly run: GateRunInfo
+}
+
 /**
  * Evaluates a gate's check; throwing counts as unknown, which does not pass. It is declared as a method so that a checker of one kind fits
  * a map of all kinds.
- * @param isRetry true if the step after this gate was started before, and so may have left something broken
  */
 export type GateChecker<C extends CheckData, W> = {
-  ask(checkParams: C, ctx: W, abortSignal: AbortSignal, isRetry?: boolean, runInfo?: GateRunInfo): Promise<CheckVerdict>
+  ask(checkParams: C, ctx: W, gateContext: GateContext): Promise<CheckVerdict>
 }['ask']
 export type GateCheckerMap<C extends CheckData, W> = {
   readonly [K in C['type']]: GateChecker<Extract<C, { type: K }>, W>

@@ -5,9 +5,10 @@ import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/sugges
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../cluster/discovery/store/newest-backup.ts'
+import { noRun } from '../cluster/gates/checker.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
-import type { RunState } from '../engine/state.ts'
+import type { GateRunInfo } from '../engine/ports.ts'
 import { findWindowBlocker } from '../engine/window.ts'
 import { type Check, getCheckTraits } from '../plan/checks.ts'
 import { listMissingAcceptances, listWaysOn } from '../plan/consent.ts'
@@ -47,8 +48,9 @@ type Question = readonly [id: string, title: string, answer: Promise<Answer>]
 export const askCheck = <A extends Check['type']>(
   check: Extract<Check, { type: A }>,
   ctx: ClusterContext,
-  run?: RunState,
-): Promise<CheckVerdict> => gateChecks[check.type](check, ctx, AbortSignal.timeout(timeoutMs), false, run)
+  run: GateRunInfo = noRun,
+): Promise<CheckVerdict> =>
+  gateChecks[check.type](check, ctx, { signal: AbortSignal.timeout(timeoutMs), isRetry: false, run })
 
 /** Returns the gates of the first stage that stand before any step. */
 function listFirstGates({ stages }: DcosPlan): readonly Gate<Check>[] {

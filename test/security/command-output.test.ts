@@ -84,7 +84,7 @@ const failures: Readonly<Record<string, (ctx: ClusterContext) => Promise<Failure
   'hooks.afterNode': failHook('afterNode'),
   async 'hooks.check'(ctx) {
     const part = 'agents/a1/still-healthy'
-    const verdict = await askCheckHook(ctx, signal, { run, node: 'a1', nodesOut: [] })
+    const verdict = await askCheckHook(ctx, signal, { run, node: 'a1', nodesOut: [] }, {})
     return { events: [{ event: 'gate-unwell', part, verdict }], stop: { part, why: 'gate', reason: verdict.observed } }
   },
   '--command or --install-command': async ctx => failStep(createFailedCommandError(ctx)),

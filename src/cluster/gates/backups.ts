@@ -34,8 +34,8 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
 /** If two machines' clocks differ by more than this, the age of a backup can't be determined. */
 const maxSkewSeconds = 300
 
-export const backupFreshCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, runInfo) =>
-  runInfo?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, runInfo.run, atMost)
+export const backupFreshCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, { run }) =>
+  run.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, run.run, atMost)
 
 async function checkNewestBackup(ctx: ClusterContext, maxAgeSeconds: number): Promise<CheckVerdict> {
   const found = await findNewestGoodBackup(await getBackupCatalog(ctx))

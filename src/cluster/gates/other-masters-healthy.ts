@@ -8,7 +8,7 @@ import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.
 import { restoreReplicatedLogsSuggestion } from '../discovery/mesos/lost-logs.ts'
 import { checkNoRunningSteps } from '../discovery/nodes/running-steps.ts'
 import { fetchZookeeperMembers } from '../discovery/zookeeper/zookeeper-members.ts'
-import { type GateCheck, mayRepairNode } from './checker.ts'
+import { type GateCheck, mayRepairNode, outsideRun } from './checker.ts'
 import { mergeFailures } from './every-node.ts'
 import { registrarRecoveredCheck } from './mesos/mesos-masters.ts'
 import { findNodeOutage } from './service-answers.ts'
@@ -19,9 +19,15 @@ import { allServingCheck, zookeeperQuorumCheck } from './zookeeper/zookeeper-quo
  * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. In a retry
  * or a restart only the others count, since the step may be what starts that master again.
  */
-export const othersAreWellCheck: GateCheck<'others-are-well'> = async ({ node, others }, ctx, signal, isRetry, run) => {
+export const othersAreWellCheck: GateCheck<'others-are-well'> = async (
+  { node, others },
+  ctx,
+  { signal, isRetry, run },
+) => {
   const expected = 'all other masters healthy'
-  if (isRetry && run && (await findNodeOutage(ctx, node, true)) === 'whole')
+  // The plan of a reinstallation also asks as a retry, and needs the verdict on the others although its node is down.
+  const isRetryInRun = isRetry && run.run !== undefined
+  if (isRetryInRun && (await findNodeOutage(ctx, node, true)) === 'whole')
     return { passed: true, observed: `${node} is down, and has to come back first`, expected }
   const quorumSize = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorumSize) {
@@ -41,8 +47,8 @@ export const othersAreWellCheck: GateCheck<'others-are-well'> = async ({ node, o
   const exhibitorAndZkVerdicts = mayRepairNode(isRetry, run)
     ? []
     : await Promise.all([
-        allServingCheck({ type: 'all-serving', masters: allMasters }, ctx, signal),
-        zookeeperQuorumCheck({ type: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
+        allServingCheck({ type: 'all-serving', masters: allMasters }, ctx, outsideRun(signal)),
+        zookeeperQuorumCheck({ type: 'zookeeper-quorum', masters: allMasters }, ctx, outsideRun(signal)),
       ])
   const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], expected)
   if (!failure) {
@@ -78,8 +84,12 @@ async function findProblemsOfOthers(
 ): Promise<readonly CheckVerdict[]> {
   if (otherMasters.length === 0) return []
   const zkAndRegistrarVerdicts = await Promise.all([
-    zookeeperQuorumCheck({ type: 'zookeeper-quorum', masters: otherMasters, unreached: [masterToStop] }, ctx, signal),
-    registrarRecoveredCheck({ type: 'registrar-recovered', masters: otherMasters }, ctx, signal),
+    zookeeperQuorumCheck(
+      { type: 'zookeeper-quorum', masters: otherMasters, unreached: [masterToStop] },
+      ctx,
+      outsideRun(signal),
+    ),
+    registrarRecoveredCheck({ type: 'registrar-recovered', masters: otherMasters }, ctx, outsideRun(signal)),
   ])
   return zkAndRegistrarVerdicts.filter(({ passed }) => !passed)
 }

@@ -33,6 +33,7 @@ import { describeMovedData } from '../../cluster/ensemble/container/location.ts'
 import { listMembersInContainers } from '../../cluster/ensemble/container/refusals.ts'
 import { getServerManager } from '../../cluster/ensemble/server.ts'
 import { measureMemberDiskAndClock } from '../../cluster/ensemble/upkeep.ts'
+import { outsideRun } from '../../cluster/gates/checker.ts'
 import { type ClusterCheck, clusterGateChecks } from '../../cluster/gates/index.ts'
 import { compareOverlaySubnets } from '../../cluster/gates/mesos/overlay-subnets.ts'
 import { findLockHolder } from '../../cluster/lock/lock-holder.ts'
@@ -90,7 +91,7 @@ export function createHealthCheckDataSource(
   }
   const loadBackupCatalog = memoize(() => getBackupCatalog(ctx))
   const runGateCheck = <A extends ClusterCheck['type']>(gateCheck: Extract<ClusterCheck, { type: A }>) =>
-    clusterGateChecks[gateCheck.type](gateCheck, ctx, signal)
+    clusterGateChecks[gateCheck.type](gateCheck, ctx, outsideRun(signal))
   return {
     ctx,
     masters,

@@ -15,8 +15,8 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { findMachineDifferences } from './same-machine-gate.ts'
 
-export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, _signal, _isRetry, run) => {
-  const undropped = check.nodes.filter(node => !run?.dropped.has(node))
+export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, { run }) => {
+  const undropped = check.nodes.filter(node => !run.dropped.has(node))
   const bootByNode = new Map<NodeName, NextBoot>()
   const suggestion = (node: NodeName) => bootByNode.get(node)?.suggestion ?? suggest`see why:  dcosctl status`
   const texts = { expected: survivesRebootWanted, passText: formatNOfNNodes(undropped, 'node'), suggestion }
@@ -42,10 +42,10 @@ export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check,
   return { passed: false, observed: problem, expected, suggestion, differences: [observed] }
 }
 
-export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx, _signal, _isRetry, run) => {
+export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx, { run }) => {
   const [{ versions, needsReboot }, differences = []] = await Promise.all([
     fetchBootFacts(ctx, node),
-    findMachineDifferences(ctx, node, run?.run),
+    findMachineDifferences(ctx, node, run.run),
   ])
   const same = `the same ${getClusterKindAdapter(ctx).hostSoftware}`
   const texts = omitFalse(

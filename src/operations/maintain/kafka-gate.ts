@@ -47,7 +47,7 @@ export function listLaggingPartitions(znodes: ApplicationZnodes): readonly strin
   })
 }
 
-export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, signal) => {
+export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, { signal }) => {
   const expectedText = 'every replica in sync'
   const { ifBrokerOn } = check
   if (ifBrokerOn && !(await fetchBootFacts(ctx, ifBrokerOn)).hasKafkaBroker)

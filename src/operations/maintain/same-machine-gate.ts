@@ -43,9 +43,9 @@ export async function findMachineDifferences(
   return note ? compareMachineStates(machineStateSchema.parse(note), await fetchMachineState(ctx, node)) : undefined
 }
 
-export const sameMachineCheck: GateCheck<'same-machine'> = async ({ node }, ctx, _signal, _isRetry, run) => {
+export const sameMachineCheck: GateCheck<'same-machine'> = async ({ node }, ctx, { run }) => {
   const expected = 'the mounts, services and ports that it needs'
-  const differences = await findMachineDifferences(ctx, node, run?.run)
+  const differences = await findMachineDifferences(ctx, node, run.run)
   if (!differences)
     return { passed: true, observed: 'not compared: it was not rebooted, or not asked before', expected }
   const losses = differences.flatMap(({ text, matters }) => (matters ? text : []))

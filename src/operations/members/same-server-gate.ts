@@ -28,8 +28,8 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
   }
 }
 
-export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...rest) => {
-  const verdict = await compareTraits(check, ctx, ...rest)
+export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, gateContext) => {
+  const verdict = await compareTraits(check, ctx, gateContext)
   if (!verdict.passed) return verdict
   const mixed = await describeMixedReleases(
     await ctx.hosts.host(check.node),
@@ -42,9 +42,9 @@ export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, ...r
   }
 }
 
-const compareTraits: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
+const compareTraits: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, { run }) => {
   const expected = 'the same options, ports, logins and log, and no other unit restarted'
-  const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: info?.run })
+  const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: run.run })
   if (!note) return { passed: true, observed: 'not compared, since it could not be asked before', expected }
   if (typeof note === 'string') {
     const observed = `it could not be asked before it stopped: ${note}`

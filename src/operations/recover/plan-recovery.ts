@@ -13,6 +13,7 @@ import { findVolumesAtRisk } from '../../cluster/dcos/volumes.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import { askAgentsForVolumes, withWholeFolders } from '../../cluster/discovery/mesos/volumes.ts'
 import { provesServiceDown } from '../../cluster/discovery/outage.ts'
+import { outsideRun } from '../../cluster/gates/checker.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { taskLossRisk } from '../../plan/facts/tasks.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
@@ -388,7 +389,7 @@ const iamTimeoutMs = 20_000
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
   const iamCheckResults = await Promise.allSettled(
-    masters.map(({ node }) => iamAnswersCheck({ type: 'iam-answers', node }, ctx, signal)),
+    masters.map(({ node }) => iamAnswersCheck({ type: 'iam-answers', node }, ctx, outsideRun(signal))),
   )
   return iamCheckResults.some(iamCheckResult => iamCheckResult.status === 'fulfilled' && iamCheckResult.value.passed)
 }

@@ -18,15 +18,12 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import { sanitizeServiceName } from '../../plan/values.ts'
 import { type LedgerView, readLedger } from './ledger.ts'
-import { noRun } from './progress.ts'
 import { judgeMissingTasks } from './task-gates.ts'
 
 export const asBeforeCheck: GateCheck<'as-before'> = async (
   { baseline, spreadApps = [], idsMayChange },
   ctx,
-  _signal,
-  _again,
-  run = noRun,
+  { run },
 ) => {
   const expected = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [ownNodes, ownApps] = [

@@ -6,6 +6,7 @@ import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-l
 import { findUndrainedUnreachableAgents } from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import { findNodesRunningSteps } from '../../cluster/discovery/nodes/busy-nodes.ts'
 import { formatRunningStep, runningStepsSuggestion } from '../../cluster/discovery/nodes/running-steps.ts'
+import { noRun } from '../../cluster/gates/checker.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../../cluster/gates/mesos/agent-absence.ts'
 import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../../engine/ports.ts'
 import type { Action } from '../../plan/actions.ts'
@@ -15,7 +16,7 @@ import { mapNodesToZones } from '../../plan/facts/zones.ts'
 import { listLaneSteps, type NodeName, type RollingPart } from '../../plan/types.ts'
 import { getWidth } from '../../plan/width.ts'
 import { createConflictFinder } from './conflicts.ts'
-import { hasDrainBegun, noRun } from './progress.ts'
+import { hasDrainBegun } from './progress.ts'
 
 export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'] = async (rollingPart, lanes, ctx) => {
   switch (rollingPart.order) {

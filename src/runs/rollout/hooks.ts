@@ -90,7 +90,7 @@ export async function askCheckHook(
   ctx: ClusterContext,
   signal: AbortSignal,
   turn: Required<Parameters<typeof runHook>[2]>,
-  { plan, accepted }: Pick<GateRunInfo, 'plan' | 'accepted'> = {},
+  { plan, accepted }: Pick<GateRunInfo, 'plan' | 'accepted'>,
 ): Promise<CheckVerdict> {
   const expected = 'exit 0'
   const command = ctx.file.hooks?.check

@@ -7,6 +7,7 @@ import { getLedgerSettings } from '../../cluster/discovery/marathon/ledger-setti
 import { type ClusterSnapshot, fetchTaskSnapshot } from '../../cluster/discovery/marathon/task-snapshot.ts'
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import { isAfterLastStep } from '../../cluster/discovery/request-cache.ts'
+import { noRun } from '../../cluster/gates/checker.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import { addDisplacedCounts } from '../../operations/capacity/displaced.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -18,7 +19,7 @@ import { copyMemory, listMemoryChanges, type RunMemory, type WatchedTask } from 
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { getRolloutProgress, hasLastStepFinished, noRun, type RolloutProgress } from './progress.ts'
+import { getRolloutProgress, hasLastStepFinished, type RolloutProgress } from './progress.ts'
 
 interface Followed extends ReturnType<typeof followTasks> {
   readonly snapshot: ClusterSnapshot

@@ -9,6 +9,7 @@ import { killInstances, resetLaunchDelay } from '../../clients/marathon/kill-ins
 import { fetchLaunchQueue, type LaunchQueueEntry } from '../../clients/marathon/queue.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
+import { noRun } from '../../cluster/gates/checker.ts'
 import type { GateRunInfo, StepContext } from '../../engine/ports.ts'
 import { deactivateAgentHandler } from '../../operations/nodes/drain-agent.ts'
 import type { ActionOf } from '../../plan/actions.ts'
@@ -21,7 +22,6 @@ import { isAccepted, type NodeName } from '../../plan/types.ts'
 import { freshAnswerMs, type LedgerView, readLedger } from './ledger.ts'
 import { judgeTurn } from './may-go-down-gate.ts'
 import { listDeclineReasons } from './missing-tasks.ts'
-import { noRun } from './progress.ts'
 import { findImmovable, type MoveOrder, orderMoves } from './room.ts'
 
 /** An app that this step waits for. */

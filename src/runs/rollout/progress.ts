@@ -35,9 +35,6 @@ export interface FinishedAgents {
   readonly maxFailures: number
 }
 
-/** As for `--plan`: nothing is touched. */
-export const noRun: GateRunInfo = { dropped: new Set(), held: new Set() }
-
 export function getRolloutProgress({ plan, steps = new Map(), rollings, held, dropped }: GateRunInfo): RolloutProgress {
   // A run's plan was validated before its start.
   const dcosPlan = { stages: [], runbook: 'reinstall-node', ...plan } as DcosPlan

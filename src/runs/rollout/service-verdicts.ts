@@ -3,6 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { normalizeServiceName, serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
+import { outsideRun } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { plansCompleteCheck } from '../../operations/frameworks/plans-complete-gate.ts'
 import { kafkaInSyncCheck } from '../../operations/maintain/kafka-gate.ts'
@@ -36,7 +37,7 @@ export async function askSdkPlans(
     const verdict = await plansCompleteCheck(
       { type: 'plans-complete', app: service.schedulerAppId },
       ctx,
-      signal,
+      outsideRun(signal),
     ).catch(
       (error: unknown): CheckVerdict => ({
         ...{ passed: false, unknown: true, expected: 'its plans are complete' },
@@ -61,7 +62,7 @@ export async function askKafka(
   const brokers = tasks.filter(({ name, service, isApp }) => !isApp && /kafka/i.test(name.slice(0, -service.length)))
   for (const service of new Set(brokers.map(broker => broker.service))) {
     const roots = [`${serviceZnodePrefix}${normalizeServiceName(service)}`]
-    const verdict = await kafkaInSyncCheck({ type: 'kafka-in-sync', roots }, ctx, signal)
+    const verdict = await kafkaInSyncCheck({ type: 'kafka-in-sync', roots }, ctx, outsideRun(signal))
     const { passed, unknown, observed, expected } = verdict
     const name = sanitizeServiceName(service)
     const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`

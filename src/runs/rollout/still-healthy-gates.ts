@@ -6,6 +6,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-leader.ts'
 import { createSharedAnswers, maxSharedAgeMs } from '../../cluster/discovery/request-cache.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { outsideRun } from '../../cluster/gates/checker.ts'
 import { mergeFailures } from '../../cluster/gates/every-node.ts'
 import { type ClusterCheck, clusterGateChecks } from '../../cluster/gates/index.ts'
 import { agentsRegisteredCheck } from '../../cluster/gates/mesos/agents-registered.ts'
@@ -19,7 +20,7 @@ import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/ty
 import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
 import { checkJobs } from './jobs-gate.ts'
-import { getRolloutProgress, noRun, type RolloutProgress } from './progress.ts'
+import { getRolloutProgress, type RolloutProgress } from './progress.ts'
 import { checkSchedulersAreStored } from './scheduler-memory.ts'
 import { recordSoak } from './soak.ts'
 import { checkTasksAndApps } from './task-gates.ts'
@@ -43,7 +44,7 @@ type Condition = (question: Question) => Promise<CheckVerdict | readonly CheckVe
 
 const expected = 'healthy masters, and no agent, task or app lost'
 
-const installsDcos = (run: GateRunInfo | undefined): boolean => run?.plan?.madeFrom?.command === 'upgrade'
+const installsDcos = (run: GateRunInfo): boolean => run.plan?.madeFrom?.command === 'upgrade'
 
 const answerOrUnknown = <T>(topic: string, answer: Promise<T>): Promise<T | CheckVerdict> =>
   answer.catch((error: unknown) => {
@@ -64,7 +65,7 @@ const shareMasterVerdicts = createSharedAnswers<readonly CheckVerdict[]>()
 const askClusterCheck = <A extends ClusterCheck['type']>(
   check: Extract<ClusterCheck, { type: A }>,
   { ctx, signal }: Question,
-): Promise<CheckVerdict> => clusterGateChecks[check.type](check, ctx, signal)
+): Promise<CheckVerdict> => clusterGateChecks[check.type](check, ctx, outsideRun(signal))
 
 export const rolloutConditions: Readonly<Record<string, Condition>> = {
   async 'the masters'(question) {
@@ -102,7 +103,7 @@ export const rolloutConditions: Readonly<Record<string, Condition>> = {
     const known = repairsNodes ? [...(run.memory?.agents.keys() ?? [])] : plannedAgents
     const names = known.filter(name => name !== node && !excusedNodes.has(name))
     const check = { type: 'agents-registered', expected: isMastersTurn && !repairsNodes ? 'all-known' : names } as const
-    return agentsRegisteredCheck(check, ctx, signal, false, run)
+    return agentsRegisteredCheck(check, ctx, { signal, isRetry: false, run })
   },
 
   /** One that was drained since may be switched off. */
@@ -133,11 +134,9 @@ const getMemory = oncePerContext(() => ({ hasFailed: false }))
 export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   { node, isRepair },
   ctx,
-  signal,
-  isRetry,
-  run = noRun,
+  { signal, isRetry, run },
 ) => {
-  const mayRepair = isRetry === true || isRepair === true
+  const mayRepair = isRetry || isRepair === true
   const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node, mayRepair)
   if (isRetry && outage === 'whole')
     return { passed: true, observed: `${node} is down, and has to come back first`, expected }
@@ -181,13 +180,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
 }
 
 /** What was broken before is not the new release's fault, and is found before the agent stops. */
-export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
-  { node },
-  ctx,
-  _signal,
-  isRetry,
-  run,
-) => {
+export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async ({ node }, ctx, { isRetry, run }) => {
   const expected = "a healthy host, and DC/OS' own checks passing"
   const verdicts = await Promise.all([
     checkNodesPassDcosChecks(ctx, [node]),
@@ -195,7 +188,7 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   ])
   const failure = mergeFailures(verdicts, expected)
   if (failure)
-    return (await findNodeOutage(ctx, node, isRetry === true)) === 'whole'
+    return (await findNodeOutage(ctx, node, isRetry)) === 'whole'
       ? {
           passed: true,
           observed: 'it is down already',
@@ -207,5 +200,5 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async (
   return { passed: true, observed: 'its checks pass', expected, ...(warning && { warning }) }
 }
 
-export const hookPassesCheck: GateCheck<'hook-passes'> = (_check, ctx, signal, _isRetry, run) =>
-  askCheckHook(ctx, signal, { run: run?.run, node: undefined, nodesOut: [] }, run)
+export const hookPassesCheck: GateCheck<'hook-passes'> = (_check, ctx, { signal, run }) =>
+  askCheckHook(ctx, signal, { run: run.run, node: undefined, nodesOut: [] }, run)

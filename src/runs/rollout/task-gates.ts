@@ -16,7 +16,6 @@ import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { pausesRollout } from './deleted-apps.ts'
 import { freshAnswerMs, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
 import { countExtraSeconds, describeMissingTasks, listDeclineReasons } from './missing-tasks.ts'
-import { noRun } from './progress.ts'
 import { nameLackOfRoom } from './room.ts'
 import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 
@@ -122,7 +121,7 @@ const getWayBack = ({ plan }: GateRunInfo): string =>
     ? 'if nobody has deleted them, see "Go back after a failed upgrade" in runbooks/manual/emergencies/lost-masters.md; '
     : ''
 
-export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, signal, _isRetry, run = noRun) => {
+export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, { signal, run }) => {
   const { node, staysDrained, stranded: withoutRoom = [] } = check
   const expected = 'every task that must return runs'
   const isLastGuard = !run.plan || !getRunbookTraits(run.plan).hasRolloutGates

@@ -20,7 +20,6 @@ import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import { readLedger } from './ledger.ts'
-import { noRun } from './progress.ts'
 
 type TasksKept = Extract<Check, { type: 'tasks-kept' }>
 type PlannedAgent = TasksKept['agents'][number]
@@ -35,15 +34,15 @@ const outcomeWords = {
   forgotten: 'ended, and Mesos no longer knows how',
 } as const
 
-export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, _signal, _again, activeRunInfo) => {
+export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, { run }) => {
   const expected = 'no lost task'
-  const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !activeRunInfo?.dropped.has(node))
+  const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !run.dropped.has(node))
   const { tasksByAgentId, silentNodes } = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
-  const runStartSeconds = parseBackupIdTime(activeRunInfo?.run ?? '').getTime() / 1000
+  const runStartSeconds = parseBackupIdTime(run.run ?? '').getTime() / 1000
   const commandNode = tasksKeptParams.isAfterCommand && plannedAgents[0]?.node
   const commandStart = commandNode
-    ? ((await readCommandStart(ctx, commandNode, activeRunInfo?.run)) ?? runStartSeconds)
+    ? ((await readCommandStart(ctx, commandNode, run.run)) ?? runStartSeconds)
     : undefined
   const isEndedByCommand = (task: TaskRecord) => commandStart !== undefined && hasEndedUnaskedSince(task, commandStart)
   const tasksWithAgent = plannedAgents.flatMap(plannedAgent =>
@@ -55,13 +54,13 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
       .map(task => ({ task, agent: plannedAgent })),
   )
   const allLostTasks = tasksWithAgent.filter(({ task }) => getTaskOutcome(task) === 'lost' || isEndedByCommand(task))
-  const excused = new Set(await listExcused(ctx, activeRunInfo ?? noRun, allLostTasks))
+  const excused = new Set(await listExcused(ctx, run, allLostTasks))
   const unacceptedLostTasks = allLostTasks
     .filter(lost => !excused.has(lost))
     .filter(({ task, agent }) => !includesTask(agent.accepted, task))
     .filter(({ task }) => !tasksKeptParams.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
-    .filter(lost => !activeRunInfo?.accepted?.has(nameTaskEnd(lost)))
+    .filter(lost => !run.accepted?.has(nameTaskEnd(lost)))
   const countText = formatCount(unacceptedLostTasks.length, 'task')
   const lossText = unacceptedLostTasks.some(({ task }) => isEndedByCommand(task))
     ? `${countText} ${unacceptedLostTasks.length === 1 ? 'has' : 'have'} ended since the command began`

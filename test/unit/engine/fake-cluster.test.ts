@@ -1,6 +1,8 @@
 // The fake cluster keeps the promises written at its top.
+
 import { expect, test } from 'vitest'
 import type { StepContext } from '../../../src/engine/ports.ts'
+import { gateContextOf } from '../../utils/contexts.ts'
 import { checkers, FakeCluster, performers } from './fake-cluster.ts'
 
 const never = new AbortController().signal
@@ -97,7 +99,7 @@ test('a start waits for the end of the stop that must end first; without that th
 
 test('faults last until they are mended', async () => {
   const cluster = new FakeCluster(['m1'])
-  const ask = () => checkers.serves({ type: 'serves', node: 'm1' }, cluster, never)
+  const ask = () => checkers.serves({ type: 'serves', node: 'm1' }, cluster, gateContextOf())
   cluster.fault('m1', 'unreachable')
   await expect(ask()).rejects.toThrow(/does not answer/)
   cluster.mend('m1')

@@ -3,6 +3,7 @@
 import { expect, test, vi } from 'vitest'
 import { type Suggestion, suggest } from '../../../src/base/text/suggestion.ts'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import type { GateContext } from '../../../src/engine/ports.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
 import { FakeCluster } from './fake-cluster.ts'
@@ -68,18 +69,13 @@ test('the display learns of a gate before it is asked, and of a step before it s
 test('a gate before a step is told whether that step was tried before', async () => {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []
-  const told: (boolean | undefined)[] = []
+  const told: boolean[] = []
   const portsOf = ({ ports }: Workstation) => ({
     ...ports,
     checkers: {
       ...ports.checkers,
-      'others-serve': async (
-        _check: unknown,
-        _world: unknown,
-        _signal: unknown,
-        again?: boolean,
-      ): Promise<CheckVerdict> => {
-        told.push(again)
+      'others-serve': async (_check: unknown, _world: unknown, { isRetry }: GateContext): Promise<CheckVerdict> => {
+        told.push(isRetry)
         return { passed: true, observed: '', expected: '' }
       },
     },

@@ -188,11 +188,10 @@ export class Workstation {
     const asked = async (check: ToyCheck): Promise<void> =>
       this.point('node' in check ? `ask ${check.type} ${check.node}` : `ask ${check.type}`)
     return {
-      serves: async (check, ctx, signal) => asked(check).then(() => checkers.serves(check, ctx, signal)),
-      'others-serve': async (check, ctx, signal) =>
-        asked(check).then(() => checkers['others-serve'](check, ctx, signal)),
-      'all-serve': async (check, ctx, signal) => asked(check).then(() => checkers['all-serve'](check, ctx, signal)),
-      stopped: async (check, ctx, signal) => asked(check).then(() => checkers.stopped(check, ctx, signal)),
+      serves: async (check, ctx, gate) => asked(check).then(() => checkers.serves(check, ctx, gate)),
+      'others-serve': async (check, ctx, gate) => asked(check).then(() => checkers['others-serve'](check, ctx, gate)),
+      'all-serve': async (check, ctx, gate) => asked(check).then(() => checkers['all-serve'](check, ctx, gate)),
+      stopped: async (check, ctx, gate) => asked(check).then(() => checkers.stopped(check, ctx, gate)),
     }
   }
 }

@@ -15,6 +15,7 @@ import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { addOpenLossNote } from '../../../src/runs/rollout/open-loss-note.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { gateContextOf } from '../../utils/contexts.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
@@ -143,9 +144,7 @@ test.each([
   const verdict = await backupFreshCheck(
     { type: 'backup-fresh', atMost: 3600 },
     ctx,
-    AbortSignal.any([]),
-    false,
-    run as never,
+    gateContextOf(run && { run: run as never }),
   )
 
   expect(verdict).toMatchObject({ passed: true, observed: expect.stringContaining(nameOn(11)) })

@@ -8,6 +8,7 @@ import { listChecks } from '../../../src/plan/types.ts'
 import { describePlanReadiness } from '../../../src/runs/readiness.ts'
 import { stillHealthyCheck } from '../../../src/runs/rollout/still-healthy-gates.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
+import { gateContextOf } from '../../utils/contexts.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -20,13 +21,7 @@ async function restartWith(check: string) {
     createInitialRunState({ event: 'run-started', run: 'r', plan, by }),
   )
   const ask = (node: string) =>
-    stillHealthyCheck(
-      { type: 'still-healthy', node, isRepair: true },
-      fake.ctx,
-      new AbortController().signal,
-      false,
-      state,
-    )
+    stillHealthyCheck({ type: 'still-healthy', node, isRepair: true }, fake.ctx, gateContextOf({ run: state }))
   return { fake, plan, ask, applyEvent }
 }
 

@@ -22,6 +22,7 @@ import { getRunStatusLabel } from '../../../src/runs/reports/format-run.ts'
 import { addSettingsDriftAndRunningSteps } from '../../../src/runs/reports/loose-ends.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { sampleChecks } from '../../security/every-part.ts'
+import { gateContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { unless } from '../../utils/needs.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
@@ -178,7 +179,7 @@ test('the drained old id of an agent that is back with a new one does not count 
   const { observed } = await agentsRegisteredCheck(
     { type: 'agents-registered', expected: 'all-known' },
     fake.ctx,
-    new AbortController().signal,
+    gateContextOf(),
   )
   expect(observed).not.toContain('deactivated')
 })

@@ -13,6 +13,7 @@ import { getBackupCatalog } from '../../../src/cluster/discovery/store/newest-ba
 import { backupFreshCheck } from '../../../src/cluster/gates/backups.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/status/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
+import { gateContextOf } from '../../utils/contexts.ts'
 
 afterEach(() => void vi.useRealTimers())
 
@@ -55,7 +56,7 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
     const [, second, third] = [take(late), take(late), take(late)]
 
     const status = await getBackupStatus(ctx, Promise.resolve([]))
-    const fresh = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
+    const fresh = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, ctx, gateContextOf())
     const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
     expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
@@ -172,11 +173,17 @@ test("while this host's clock is behind, good backups are not blamed", async () 
 
 describe("a run's last check", () => {
   const ask = (ctx: Parameters<typeof backupFreshCheck>[1], run: string) =>
-    backupFreshCheck({ type: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
-      run,
-      dropped: new Set(),
-      held: new Set(),
-    })
+    backupFreshCheck(
+      { type: 'backup-fresh', atMost: 3 * 86_400 },
+      ctx,
+      gateContextOf({
+        run: {
+          run,
+          dropped: new Set(),
+          held: new Set(),
+        },
+      }),
+    )
 
   test("names the run's backup, also if that is dated in the future", async () => {
     const { take, ctx } = nightlyStore({ last: 2 })

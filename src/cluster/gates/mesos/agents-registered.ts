@@ -28,12 +28,10 @@ import type { GateCheck } from '../checker.ts'
 export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   { expected: wantedNames },
   ctx,
-  _signal,
-  _again,
-  activeRunInfo,
+  { run },
 ) => {
   const isAgentExcused = (agentName: NodeName | undefined) =>
-    agentName !== undefined && (activeRunInfo?.dropped.has(agentName) || activeRunInfo?.held.has(agentName))
+    agentName !== undefined && (run.dropped.has(agentName) || run.held.has(agentName))
   const { agents, unreachable: unreachableCount } = await fetchAgents(ctx)
   const asksAll = wantedNames === 'all-known'
   const unreachableAgents = unreachableCount > 0 ? await findUnreachableAgents(ctx) : []

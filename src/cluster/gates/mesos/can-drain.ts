@@ -17,7 +17,7 @@ type Machine = { readonly hostname?: string | undefined; readonly ip?: string | 
 const isMachineOf = ({ hostname, address }: MesosAgent, machine: Machine): boolean =>
   machine.ip === address && machine.hostname?.toLowerCase() === hostname?.toLowerCase()
 
-export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal, _isRetry, run) => {
+export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, { run }) => {
   const expected = 'no maintenance schedule, and a connected scheduler for every task'
   const leader = await findLeadingMaster(ctx)
   const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')
@@ -27,7 +27,7 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, _signal,
     fetchMaintenanceWindows(mesos),
   ])
   const agents = check.agents
-    .filter(({ node }) => !run?.dropped.has(node) && !run?.held.has(node))
+    .filter(({ node }) => !run.dropped.has(node) && !run.held.has(node))
     .flatMap(planned => {
       const agent = findAgentOnMachine(ctx, listed.agents, planned)
       return agent && agent.state !== 'drained' ? { ...agent, node: planned.node } : []

@@ -95,9 +95,7 @@ async function findRefusedDomain(
 export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   { masters, reinstalls, onlyKeptSettings },
   ctx,
-  _signal,
-  isRetry,
-  run,
+  { isRetry, run },
 ) => {
   const problemsPerMaster = await Promise.all(
     masters.map(async masterName => {

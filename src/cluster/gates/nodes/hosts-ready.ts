@@ -116,14 +116,8 @@ async function findHostProblems(
   return [...plannedRebootProblems, ...stepProblems, ...healthProblems]
 }
 
-export const scriptReachableCheck: GateCheck<'script-reachable'> = (
-  { nodes: plannedNodes, script },
-  ctx,
-  _signal,
-  _again,
-  activeRunInfo,
-) => {
-  const nodes = plannedNodes.filter(node => !activeRunInfo?.dropped.has(node) && !activeRunInfo?.held.has(node))
+export const scriptReachableCheck: GateCheck<'script-reachable'> = ({ nodes: plannedNodes, script }, ctx, { run }) => {
+  const nodes = plannedNodes.filter(node => !run.dropped.has(node) && !run.held.has(node))
   return checkEveryNode(
     nodes,
     {

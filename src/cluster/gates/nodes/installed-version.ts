@@ -48,8 +48,8 @@ export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, v
   }
 }
 
-export const oneVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, runInfo) => {
-  const undroppedNodes = check.nodes.filter(node => !runInfo?.dropped.has(node))
+export const oneVersionCheck: GateCheck<'one-version'> = async (check, ctx, { run }) => {
+  const undroppedNodes = check.nodes.filter(node => !run.dropped.has(node))
   return (await compareNodeVersions({ ...check, nodes: undroppedNodes }, ctx)).verdict
 }
 

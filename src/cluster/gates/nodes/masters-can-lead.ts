@@ -37,7 +37,7 @@ const getMemory = oncePerContext((): { lastPass?: { check: object; timeMs: numbe
 const isZookeeperDown = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
   fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)
 
-export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, _signal, isRetry) => {
+export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, ctx, { isRetry }) => {
   const cachedPass = getMemory(ctx).lastPass
   if (cachedPass?.check === check && performance.now() - cachedPass.timeMs < maxPassAgeMs) return cachedPass.verdict
   const { masters = listMasterNames(ctx), stopping } = check

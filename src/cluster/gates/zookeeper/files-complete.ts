@@ -55,7 +55,7 @@ async function judgeMember(ctx: ClusterContext, name: NodeName, signal: AbortSig
 }
 
 /** Passes for a server that does not serve, since a restart may be its repair. The other gates judge that. */
-export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members }, ctx, signal) => {
+export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members }, ctx, { signal }) => {
   const incomplete: UncomparedMember[] = []
   const suspect: UncomparedMember[] = []
   const doubts: string[] = []

@@ -8,6 +8,7 @@ import { checkNoRunningSteps } from '../../../cluster/discovery/nodes/running-st
 import { inspectMemberHost } from '../../../cluster/discovery/zookeeper/ensemble.ts'
 import { fetchZookeeperMembers, isWaitingForQuorum } from '../../../cluster/discovery/zookeeper/zookeeper-members.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { outsideRun } from '../../../cluster/gates/checker.ts'
 import { mastersCanLeadCheck } from '../../../cluster/gates/nodes/masters-can-lead.ts'
 import { checkMembersHaveSameData } from '../../../cluster/gates/zookeeper/members-agree.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../formats/zookeeper/zoo-cfg.ts'
@@ -55,8 +56,12 @@ async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[])
   return reachedNodes
 }
 
-export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }, ctx, signal) =>
-  membersServeCheck({ type: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
+export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }, ctx, { signal }) =>
+  membersServeCheck(
+    { type: 'members-serve', members: nodes },
+    withList(ctx, pickServers(list, nodes)),
+    outsideRun(signal),
+  )
 
 /** Like `withMembers`, and as if each had this list. */
 function withList(ctx: ClusterContext, serverList: ServerList): ClusterContext {
@@ -67,13 +72,13 @@ function withList(ctx: ClusterContext, serverList: ServerList): ClusterContext {
   return { ...withMembers(ctx, serverList), setupAtLogin: new Map(nodeSetupPairs) }
 }
 
-export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, signal) => {
+export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, { signal }) => {
   // The ports of an observer are tried too, since it may be about to vote.
   const checkedServers = pickServers(check.list, await listNodesToCheck(ctx, check.nodes)).map(server => ({
     ...server,
     isObserver: server.isObserver && !ctx.changingMembers?.has(server.name),
   }))
-  return mastersCanLeadCheck({ type: 'masters-can-lead' }, withList(ctx, checkedServers), signal)
+  return mastersCanLeadCheck({ type: 'masters-can-lead' }, withList(ctx, checkedServers), outsideRun(signal))
 }
 
 export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ nodes, lists: validLists }, ctx) => {

@@ -46,14 +46,12 @@ const needsTrials = ({ file }: ClusterContext): boolean => file.upgrade.trialSta
 export const membersCanStartCheck: GateCheck<'members-can-start'> = async (
   { members: memberTrials, isForRestore = false },
   ctx,
-  signal,
-  _isRetry,
-  runInfo,
+  { signal, run },
 ) => {
   const trialResults = await Promise.all(
     memberTrials.map(async memberTrial => ({
       node: memberTrial.node,
-      ...(await tryMember(ctx, memberTrial, isForRestore, maxBytes / memberTrials.length, signal, runInfo?.plan)),
+      ...(await tryMember(ctx, memberTrial, isForRestore, maxBytes / memberTrials.length, signal, run.plan)),
     })),
   )
   const overallVerdict = judgeTrials(trialResults, needsTrials(ctx) && !isForRestore)

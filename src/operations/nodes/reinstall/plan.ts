@@ -25,6 +25,7 @@ import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../../clus
 import { findUnreachableAgents } from '../../../cluster/discovery/mesos/unreachable-agents.ts'
 import { fetchBasicHostFacts } from '../../../cluster/discovery/nodes/host-facts.ts'
 import { discoverRolloutSettings, discoverServices } from '../../../cluster/discovery/rollout-settings.ts'
+import { outsideRun } from '../../../cluster/gates/checker.ts'
 import { othersAreWellCheck } from '../../../cluster/gates/other-masters-healthy.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
@@ -126,7 +127,10 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
   if (others.length === 0)
     throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverSuggestion)
   const { signal } = new AbortController()
-  const { passed, observed } = await othersAreWellCheck({ type: 'others-are-well', node, others }, ctx, signal, true)
+  const { passed, observed } = await othersAreWellCheck({ type: 'others-are-well', node, others }, ctx, {
+    ...outsideRun(signal),
+    isRetry: true,
+  })
   if (passed) return
   throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${observed}.`,

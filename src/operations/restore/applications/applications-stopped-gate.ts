@@ -20,7 +20,11 @@ import { ApplicationZnodeCollector, joinZnodePath, listServers, parseZnodeCounte
 
 const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
 
-export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
+export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async (
+  { applications },
+  ctx,
+  { signal },
+) => {
   const appNames = formatFullList(applications.map(({ name }) => name))
   const expected = `${appNames} stopped`
   try {

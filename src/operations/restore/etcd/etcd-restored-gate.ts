@@ -11,8 +11,8 @@ import { readSwapStates } from '../swap/masters.ts'
 import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
 import { parseStagedEtcd } from './stage-etcd-data.ts'
 
-export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, gateInfo) => {
-  const runId = gateInfo?.run
+export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, { run }) => {
+  const runId = run.run
   if (runId === undefined) throw new Error('etcd-restored can only be asked in a run')
   const verdictWording = {
     passText: `on ${formatNOfNNodes(masters, 'master')}`,

@@ -9,7 +9,7 @@ import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { formatNames } from '../compare-by-name.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
-export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
+export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, { signal }) => {
   const verdictWording = {
     passText: `on ${node}`,
     expected: 'a dump of the IAM database',
@@ -18,7 +18,7 @@ export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal)
   return checkEveryNode([node], verdictWording, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
 }
 
-export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, signal) => {
+export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, { signal }) => {
   const [backupDumpSummary, liveDumpSummary] = await Promise.all([
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),

@@ -11,7 +11,7 @@ import { toRestoreModeAndCutoff } from '../subtree/restore-subtree.ts'
 import { findTouchedSchedulers } from './find-schedulers.ts'
 
 /** It compares again, since a scheduler may have started or written since the plan was made. */
-export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (check, ctx, signal) => {
+export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (check, ctx, { signal }) => {
   const expected = 'no running scheduler whose znodes change'
   const { wanted: subtree, login } = await readBackedUpSubtree(ctx, check)
   const schedulers = await withBatchClient(

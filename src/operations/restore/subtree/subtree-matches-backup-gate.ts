@@ -12,7 +12,7 @@ import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
-export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx, _signal, _isRetry, run) => {
+export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx, { run }) => {
   const { wanted, login } = await readBackedUpSubtree(ctx, check)
   const { difference } = await withBatchClient(
     ctx,
@@ -22,7 +22,7 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   const expectedText = `${check.into} as ${check.deletion ? 'before the deletion' : 'in the backup'}`
   const { afterStop } = check
   // A pause has started the schedulers, and they have written since.
-  if (afterStop !== undefined && (run?.steps?.get(afterStop)?.attempt ?? 1) > 1)
+  if (afterStop !== undefined && (run.steps?.get(afterStop)?.attempt ?? 1) > 1)
     return { passed: true, observed: 'not compared, since the schedulers have run in between', expected: expectedText }
   // What they have created between the plan and their stop stays, as the plan says.
   const later = afterStop === undefined ? difference.kept.later : []

@@ -9,6 +9,7 @@ import { readMemberLists, withCurrentMembers } from '../../../cluster/dcos/membe
 import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/nodes/node.ts'
 import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper/zookeeper-server.ts'
+import { outsideRun } from '../../../cluster/gates/checker.ts'
 import { stopNote } from '../../../plan/notes.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
@@ -75,7 +76,11 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requ
       suggest`see:  dcosctl check one-version`,
     )
   const spaceQuery = { type: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
-  const { passed: isReady, observed } = await readyForSwapCheck(spaceQuery, ctx, AbortSignal.timeout(60_000))
+  const { passed: isReady, observed } = await readyForSwapCheck(
+    spaceQuery,
+    ctx,
+    outsideRun(AbortSignal.timeout(60_000)),
+  )
   if (isReady) return version
   const { root } = zookeeperDataLocation
   throw refusedError(

@@ -18,6 +18,7 @@ import {
 } from '../../../cluster/ensemble/installation.ts'
 import { describePrivatePath } from '../../../cluster/ensemble/private-mounts.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
+import { outsideRun } from '../../../cluster/gates/checker.ts'
 import { isWildcardAddress, isZooFlagOn } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { type Note, stopNote } from '../../../plan/notes.ts'
@@ -43,7 +44,7 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
     const readiness = await membersReadyCheck(
       { type: 'members-ready', members: [node], room: minKib },
       ctx,
-      AbortSignal.timeout(60_000),
+      outsideRun(AbortSignal.timeout(60_000)),
     )
     if (readiness.passed) return buildEnsembleMemberRebuildPlan({ ...rebuildOptions, hasNoUnit: hasNoUnit(ctx, node) })
     throw refusedError(

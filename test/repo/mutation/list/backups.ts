@@ -118,7 +118,7 @@ export const backupMutations: readonly Mutation[] = [
     name: 'backup/own-check',
     rule: "A run's check looks at that run's backup.",
     file: 'src/cluster/gates/backups.ts',
-    find: 'runInfo?.run === undefined ?',
+    find: 'run.run === undefined ?',
     replace: 'true ?',
     tests: ['test/unit/store/wrong-clock.test.ts'],
   },

@@ -17,6 +17,7 @@ import {
 } from '../../../../src/store/signed.ts'
 import { hostOf } from '../../../compat/releases.ts'
 import { suggestionsIn } from '../../../e2e/helpers/suggestions.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { ownKey, ownSigner, strangersKey } from '../../../utils/signing.ts'
 import { nameOn, site } from '../copy/nights.ts'
@@ -60,7 +61,7 @@ test('what only looks names signers too, and exits with 0', async () => {
 
   for (const line of ['backup prune --plan', 'backup copy --plan', 'backup list', 'backup show latest'])
     expect(second.type(line), line).toMatchObject({ status: 0, stdout: expect.stringContaining('`signers`') })
-  const { suggestion } = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, second.ctx, AbortSignal.any([]))
+  const { suggestion } = await backupFreshCheck({ type: 'backup-fresh', atMost: 60 }, second.ctx, gateContextOf())
   expect(suggestion).toContain('`signers`')
 })
 

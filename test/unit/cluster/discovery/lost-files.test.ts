@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { filesCompleteCheck } from '../../../../src/cluster/gates/zookeeper/files-complete.ts'
 import { newestRelease } from '../../../lab/zookeeper-releases.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import fc from '../../../utils/fast-check.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
@@ -82,7 +83,7 @@ for (const { release, hasDigests } of servers) {
           const label = `${member.name} with ${JSON.stringify(Object.entries(damage))} of ${listDataFiles(member)}`
           const damaged = () => open({ [member.name]: damage })
           const check = { type: 'files-complete', members: [member.name] } as const
-          const gate = await filesCompleteCheck(check, damaged().ctx, stepContext.signal)
+          const gate = await filesCompleteCheck(check, damaged().ctx, gateContextOf({ signal: stepContext.signal }))
           const backup = await backUp(damaged(), [member.name])
 
           expect(backup.tree, label).toEqual(record)

@@ -15,6 +15,7 @@ import { membersCanStartCheck } from '../../../../src/operations/members/trial/g
 import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
 import { writeSnapshotHandler } from '../../../../src/operations/restore/zookeeper/write-snapshot.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { type EnsembleMember, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
@@ -110,7 +111,11 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect(await checkMemberFiles(withoutLogin(lost), 'zk1')).toMatchObject({ answer: 'no' })
     const doubtful = loseEpochs(member, epochNumbers[0] ?? 0)
     expect(
-      await filesCompleteCheck({ type: 'files-complete', members: ['zk1'] }, withoutLogin(doubtful), signal),
+      await filesCompleteCheck(
+        { type: 'files-complete', members: ['zk1'] },
+        withoutLogin(doubtful),
+        gateContextOf({ signal }),
+      ),
     ).toMatchObject({ passed: false, isUnproven: true, observed: expect.stringContaining('have nothing of epoch') })
     expect((await backUp(open({ zk1: doubtful }, { hasLogin: false }), ['zk1'])).content).toMatchObject({
       notComparedWithServer: expect.any(String),
@@ -179,15 +184,23 @@ describe('the files of a member', unless(ensembleUnavailable), () => {
     expect((await readCurrentMemberZnodeTrees(damage(...all).ctx)).incomplete).toEqual({ members: all, isAll: true })
 
     const { ctx } = damage('zk1')
-    expect(await filesCompleteCheck({ type: 'files-complete', members: all }, ctx, signal)).toMatchObject({
+    expect(
+      await filesCompleteCheck({ type: 'files-complete', members: all }, ctx, gateContextOf({ signal })),
+    ).toMatchObject({
       passed: false,
       suggestion: repair,
     })
-    expect(await filesCompleteCheck({ type: 'files-complete', members: ['zk2'] }, ctx, signal)).toMatchObject({
+    expect(
+      await filesCompleteCheck({ type: 'files-complete', members: ['zk2'] }, ctx, gateContextOf({ signal })),
+    ).toMatchObject({
       passed: true,
     })
     expect(
-      await membersCanStartCheck({ type: 'members-can-start', members: [{ node: 'zk1' }] }, ctx, signal),
+      await membersCanStartCheck(
+        { type: 'members-can-start', members: [{ node: 'zk1' }] },
+        ctx,
+        gateContextOf({ signal }),
+      ),
     ).toMatchObject({
       passed: false,
       observed: expect.stringContaining('would lose what its files lack'),

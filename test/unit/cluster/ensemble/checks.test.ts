@@ -6,6 +6,7 @@ import { listJarsScript } from '../../../../src/cluster/ensemble/class-path.ts'
 import { othersCanFillCheck } from '../../../../src/cluster/gates/other-masters-healthy.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/checklist/select-checks.ts'
 import { planZookeeperRebuild } from '../../../../src/operations/restore/zookeeper/plan-rebuild.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { runLocally, writeFiles } from '../../operations/members/shell.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
@@ -53,7 +54,7 @@ test('a member without which the others have no quorum is not stopped for a rebu
   const check = { type: 'others-can-fill', node: 'zk2', others: ['zk1', 'zk3'] } as const
 
   await expect(planZookeeperRebuild(ctx, 'zk2', [])).rejects.toThrow('without it, the others have no quorum')
-  expect(await othersCanFillCheck(check, ctx, new AbortController().signal)).toMatchObject({
+  expect(await othersCanFillCheck(check, ctx, gateContextOf())).toMatchObject({
     passed: false,
     observed: 'without zk2, the others have no quorum',
   })

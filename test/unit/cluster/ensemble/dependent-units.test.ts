@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import { withVariables } from '../../../../src/base/shell/script.ts'
 import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { shellWith } from '../../operations/members/shell.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
@@ -25,7 +26,7 @@ function checkWith(boundBy: string) {
     return { exit: exit ?? 1, stdout: said, stderr: '' }
   }
   const check = { type: 'members-ready', members: ['zk1', 'zk2'], room: 0 } as const
-  return membersReadyCheck({ ...check, members: [...check.members] }, ctx, new AbortController().signal)
+  return membersReadyCheck({ ...check, members: [...check.members] }, ctx, gateContextOf())
 }
 
 test('a member is not stopped while that would stop a bound unit for good', async () => {

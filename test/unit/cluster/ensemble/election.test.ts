@@ -13,6 +13,7 @@ import { quickHealthChecks } from '../../../../src/health/checks/default-checks.
 import { membersServeCheck } from '../../../../src/operations/members/gates.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { restartMemberHandler } from '../../../../src/operations/members/steps.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 /** @param says what each member's script prints after the lines of a healthy one */
@@ -32,8 +33,7 @@ async function open(ensemble: FakeEnsemble, message: Readonly<Record<string, rea
     return { ...real, run }
   }
   const opened = { ...ctx, hosts: { ...ctx.hosts, host } }
-  const ask = (stopping: string) =>
-    mastersCanLeadCheck({ type: 'masters-can-lead', stopping }, opened, new AbortController().signal)
+  const ask = (stopping: string) => mastersCanLeadCheck({ type: 'masters-can-lead', stopping }, opened, gateContextOf())
   return { ctx: opened, probes, ask }
 }
 
@@ -59,7 +59,7 @@ test('a member that had not started at the login is tried with the settings that
   addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
   ensemble.member(3).process = usualProcess
 
-  const served = await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, new AbortController().signal)
+  const served = await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, gateContextOf())
   await ask('zk1')
 
   expect(served).toMatchObject({ passed: true })
@@ -75,7 +75,7 @@ test('a member that a step has restarted is tried with its new settings', async 
   await restartMemberHandler.perform({ type: 'restart-member', node: 'zk3' }, ctx, stepContext)
   // An image may write zoo.cfg at its start, after the step has ended.
   addSettings(ensemble, 'server.2=zk2:2999:3888', 3)
-  await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, signal)
+  await membersServeCheck({ type: 'members-serve', members: ['zk3'] }, ctx, gateContextOf({ signal }))
   await ask('zk1')
 
   expect(probes.get('zk3')).toEqual(['zk1/2888', 'zk1/3888', 'zk2/2999', 'zk2/3888'])

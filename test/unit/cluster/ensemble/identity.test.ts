@@ -10,6 +10,7 @@ import { inspectMember } from '../../../../src/cluster/ensemble/server.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import { matchesZooCfgServerLine } from '../../../../src/operations/init/ensemble.ts'
 import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 type Change = (zk2: FakeMember) => unknown
@@ -32,7 +33,7 @@ async function expectOnlyReadable(words: string, ...changes: readonly Change[]):
 
   expect(setup).toMatchObject({ myid: 2, dataDir: '/data', dataLogDir: '/data' })
   await expect(refuseIfSettingsChanged(ctx)).rejects.toThrow(words)
-  expect(await membersReadyCheck(ready, ctx, new AbortController().signal)).toMatchObject({
+  expect(await membersReadyCheck(ready, ctx, gateContextOf())).toMatchObject({
     passed: false,
     observed: expect.stringContaining(words),
   })

@@ -11,6 +11,7 @@ import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { inspectAllMembers } from '../../../../src/operations/restore/zookeeper/ensemble-target.ts'
 import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready-gate.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { formatVerbosePlan } from '../../plan/plan-text.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
@@ -50,7 +51,7 @@ test('a restore names every member that it could not stop, or not start again', 
   const { passed, observed } = await membersReadyCheck(
     { type: 'members-ready', members, room: 100 },
     ctx,
-    new AbortController().signal,
+    gateContextOf(),
   )
 
   expect(passed).toBe(false)
@@ -72,7 +73,7 @@ test.each([
   Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReadyCheck({ type: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
+    await membersReadyCheck({ type: 'members-ready', members: ['zk1'], room: 1 }, ctx, gateContextOf()),
   ).toMatchObject({ passed })
 })
 

@@ -14,6 +14,7 @@ import { refuseIfPeerIsApart } from '../../../../src/operations/init/ensemble.ts
 import { describeFormerMembership } from '../../../../src/operations/init/known-ensembles.ts'
 import { serverCanStopCheck } from '../../../../src/operations/members/membership/gates.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
@@ -77,7 +78,7 @@ test('a single server that is getting a second one is no stray', async () => {
     isOutageAccepted: true,
   } as const
 
-  expect(await serverCanStopCheck(check, growing, new AbortController().signal)).toMatchObject({ passed: true })
+  expect(await serverCanStopCheck(check, growing, gateContextOf())).toMatchObject({ passed: true })
 })
 
 test('a leader that has just lost its followers only lacks a quorum', async () => {

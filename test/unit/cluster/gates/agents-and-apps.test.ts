@@ -6,6 +6,7 @@ import { planNodeActivate } from '../../../../src/operations/nodes/plan-drain.ts
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeRun } from '../../../utils/fake-run.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
@@ -368,10 +369,16 @@ describe('as-before', () => {
 describe('an agent that a run has lost', () => {
   const check = { type: 'agents-registered', expected: 'all-known' } as const
   const ask = (ctx: FakeContext['ctx'], excused: Record<'dropped' | 'held', readonly string[]>) =>
-    gateChecks[check.type](check, ctx, new AbortController().signal, false, {
-      dropped: new Set(excused.dropped),
-      held: new Set(excused.held),
-    })
+    gateChecks[check.type](
+      check,
+      ctx,
+      gateContextOf({
+        run: {
+          dropped: new Set(excused.dropped),
+          held: new Set(excused.held),
+        },
+      }),
+    )
 
   test('is not waited for once it is gone, though Mesos still lists it as awaited', async () => {
     const fake = fakeContext()

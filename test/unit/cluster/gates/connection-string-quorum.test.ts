@@ -6,6 +6,7 @@ import { connectionStringFileSchema } from '../../../../src/cluster/config/schem
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
 import { zookeeperQuorumCheck } from '../../../../src/cluster/gates/zookeeper/zookeeper-quorum.ts'
 import { queryServersOfConnectionString } from '../../../../src/operations/init/connection-string.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 
 /** Starts fake servers that answer only `srvr`, and returns their connection string. */
 async function listen(modes: readonly string[]): Promise<string> {
@@ -35,7 +36,7 @@ test.each([
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect: await listen(modes) })
   const check = { type: 'zookeeper-quorum', masters: file.masters.map(({ name }) => name) } as const
 
-  const verdict = await zookeeperQuorumCheck(check, createClusterContext(file, {}), new AbortController().signal)
+  const verdict = await zookeeperQuorumCheck(check, createClusterContext(file, {}), gateContextOf())
 
   expect(verdict).toMatchObject({ passed, observed: expect.stringContaining(observed) })
 })

@@ -5,6 +5,7 @@ import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.t
 import { planTaskLoss } from '../../../../src/operations/upgrade/task-loss.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { withConsent } from '../../../utils/consent.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { executorPid, type FakeStart, settingsFile } from '../../../utils/fake-start.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
 import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
@@ -234,13 +235,7 @@ describe('afterwards', () => {
 
     const run = { run: '1970-01-01T001500Z-0a0a', dropped: new Set<string>(), held: new Set<string>() }
 
-    const { observed } = await gateChecks['tasks-kept'](
-      kept(a1([]), a2),
-      fake.ctx,
-      new AbortController().signal,
-      false,
-      run,
-    )
+    const { observed } = await gateChecks['tasks-kept'](kept(a1([]), a2), fake.ctx, gateContextOf({ run }))
 
     expect(observed).toBe('Mesos has lost 1 task: batch: later on a1 (TASK_LOST)')
   })
@@ -265,7 +260,7 @@ describe('afterwards', () => {
     fake.node('a1').noteByFile = { '/var/lib/dcosctl/command.before': `${run.run}\n950\n` }
     const check = { ...kept(a1(['earlier', 'job'])), isAfterCommand: true } as const
 
-    const { observed } = await gateChecks['tasks-kept'](check, fake.ctx, new AbortController().signal, false, run)
+    const { observed } = await gateChecks['tasks-kept'](check, fake.ctx, gateContextOf({ run }))
 
     expect(observed).toBe('1 task has ended since the command began: batch: ended on a1 (TASK_FAILED)')
   })
@@ -273,10 +268,16 @@ describe('afterwards', () => {
   test('an override of the gate before the restart is not asked for again', async () => {
     const { ctx } = clusterWith([task('job', { state: 'TASK_LOST' })])
     const ask = (name: string) =>
-      gateChecks['tasks-kept'](kept(a1(['job']), a2), ctx, new AbortController().signal, false, {
-        ...{ dropped: new Set(), held: new Set() },
-        accepted: new Set([name]),
-      })
+      gateChecks['tasks-kept'](
+        kept(a1(['job']), a2),
+        ctx,
+        gateContextOf({
+          run: {
+            ...{ dropped: new Set(), held: new Set() },
+            accepted: new Set([name]),
+          },
+        }),
+      )
 
     const verdicts = await Promise.all(
       ['job of batch', 'other of batch', 'job of other'].map(task => ask(`the end of task ${task}`)),

@@ -38,6 +38,7 @@ import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { planAndStartBackup } from '../../../../src/runs/backup-command/back-up.ts'
 import { startRun } from '../../../../src/runs/start.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
 import { extendedUnless } from '../../../utils/sampling.ts'
@@ -405,7 +406,7 @@ describe('where SASL is required', unless(securedUnavailable), () => {
     const ask = (ctx: ClusterContext, epoch: number) => {
       writeFileSync(join(folder, 'laid'), `image=a epoch=${epoch}\n`)
       const gate = { type: 'restored-data-serves', what: 'zookeeper', masters: ['zk1'], image: 'a', sample } as const
-      return restoredDataServesCheck(gate, ctx, contextOf().signal)
+      return restoredDataServesCheck(gate, ctx, gateContextOf({ signal: contextOf().signal }))
     }
 
     expect(await ask(open(), 0)).toMatchObject({
@@ -422,7 +423,11 @@ describe('where SASL is required', unless(securedUnavailable), () => {
   test('without a login and without the files, nobody takes Kafka for stopped', async () => {
     const applications = [{ id: 'kafka', name: 'Kafka', roots: ['/'], startCounters: [], mayBeUnreadable: true }]
     const ask = (ctx: ClusterContext) =>
-      applicationsStoppedCheck({ type: 'applications-stopped', applications }, ctx, contextOf().signal)
+      applicationsStoppedCheck(
+        { type: 'applications-stopped', applications },
+        ctx,
+        gateContextOf({ signal: contextOf().signal }),
+      )
 
     const blind = open()
     const stream = () => Promise.reject(new OperationError('the files are unreadable'))
@@ -466,7 +471,11 @@ describe('where SASL is required', unless(securedUnavailable), () => {
 
     expect(plan).toMatchObject({ lock: 'reading-without-zookeeper', title: expect.stringContaining("can't be asked") })
     expect(
-      await zookeeperAtRestCheck({ type: 'zookeeper-at-rest', masters: ['zk1'] }, ctx, contextOf().signal),
+      await zookeeperAtRestCheck(
+        { type: 'zookeeper-at-rest', masters: ['zk1'] },
+        ctx,
+        gateContextOf({ signal: contextOf().signal }),
+      ),
     ).toMatchObject({ passed: true })
     expect(backup.manifest.objects.at(-1)?.content).toMatchObject({
       tlsRefused: true,

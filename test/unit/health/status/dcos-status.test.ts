@@ -16,6 +16,7 @@ import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
@@ -344,7 +345,7 @@ test('a standby Marathon that is down is a cause and stops an upgrade, but does 
 
   expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'marathon-connected', severity: 'warning' }])
   expect((await getClusterStatus(fake.ctx, now)).causes).toMatchObject([{ nodes: ['m3'] }])
-  expect(await gateChecks[gate.type](gate, fake.ctx, new AbortController().signal)).toMatchObject({ passed: false })
+  expect(await gateChecks[gate.type](gate, fake.ctx, gateContextOf())).toMatchObject({ passed: false })
 })
 
 test('a command that is wider than the page stays on one line, so that it can be copied', () => {

@@ -17,6 +17,7 @@ import { listSteps } from '../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { schedulerApp } from '../../../lab/services/cosmos-packages.ts'
 import { type JsonObject, objectAt } from '../../../lab/services/json.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { firstList, noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
@@ -316,7 +317,11 @@ describe('the deployment', () => {
 
     await expect(performed).rejects.toThrow('the plan deploy has errors (PodSpec[name:node])')
     expect(
-      await plansCompleteCheck({ type: 'plans-complete', app: '/own' }, cluster.ctx, contextOf().signal),
+      await plansCompleteCheck(
+        { type: 'plans-complete', app: '/own' },
+        cluster.ctx,
+        gateContextOf({ signal: contextOf().signal }),
+      ),
     ).toMatchObject({
       suggestion: expect.stringMatching(/dcosctl node exec a1 -- curl -sS 127.0.0.21:31\d+\/v1\/plans\/deploy/),
     })
@@ -324,7 +329,12 @@ describe('the deployment', () => {
 })
 
 describe('the plans of a service', () => {
-  const ask = () => plansCompleteCheck({ type: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
+  const ask = () =>
+    plansCompleteCheck(
+      { type: 'plans-complete', app: '/kafka' },
+      cluster.ctx,
+      gateContextOf({ signal: contextOf().signal }),
+    )
 
   test('are complete beside one that only a person starts', async () => {
     cluster.plans['backup-s3'] = { steps: ['WAITING'] }

@@ -29,6 +29,7 @@ import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { withConsent } from '../../../utils/consent.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { printBootFacts } from '../../../utils/fake-node.ts'
 import { fakeRun } from '../../../utils/fake-run.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
@@ -92,7 +93,7 @@ const firstLane = (planned: DcosPlan): string | undefined =>
 
 describe('gates', () => {
   const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
-    mayGoDownCheck({ type: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, signal)
+    mayGoDownCheck({ type: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, gateContextOf({ signal }))
 
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
@@ -130,7 +131,7 @@ describe('gates', () => {
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
     const check = { type: 'may-go-down', node: 'a1', id: 'old-S9', endsAll: true } as const
-    expect(await mayGoDownCheck(check, cluster(['a1']).ctx, signal)).toMatchObject({
+    expect(await mayGoDownCheck(check, cluster(['a1']).ctx, gateContextOf({ signal }))).toMatchObject({
       passed: false,
       differences: [expect.stringContaining('/web')],
     })
@@ -142,7 +143,11 @@ describe('gates', () => {
     fake.agent('a1').id = 'new-S9'
     invalidateRequestCache(fake.ctx)
     const ask = (newIds: ReadonlyMap<string, string>) =>
-      gateChecks['as-before'](check, fake.ctx, signal, false, { dropped: new Set(), held: new Set(), newIds })
+      gateChecks['as-before'](
+        check,
+        fake.ctx,
+        gateContextOf({ signal, run: { dropped: new Set(), held: new Set(), newIds } }),
+      )
 
     expect(await ask(new Map())).toMatchObject({ passed: true, warning: expect.stringContaining('other machines: a1') })
     expect(await ask(new Map([['a1', 'new-S9']]))).not.toHaveProperty('warning')
@@ -151,9 +156,9 @@ describe('gates', () => {
   test('the end of a run names an app whose instances have gathered on one agent', async () => {
     const fake = cluster(['a1', 'a2'])
     const check = listChecks(await plan(fake)).find(check => check.type === 'as-before') ?? expect.unreachable()
-    expect(await gateChecks['as-before'](check, fake.ctx, signal)).not.toHaveProperty('warning')
+    expect(await gateChecks['as-before'](check, fake.ctx, gateContextOf({ signal }))).not.toHaveProperty('warning')
     for (const framework of fake.frameworks) framework.tasks = tasksOn(fake, ['a1', 'a1'])
-    expect((await gateChecks['as-before'](check, fake.ctx, signal)).warning).toContain(
+    expect((await gateChecks['as-before'](check, fake.ctx, gateContextOf({ signal }))).warning).toContain(
       'all 2 instances of /web run on a1',
     )
   })
@@ -208,7 +213,7 @@ describe('gates', () => {
     const fake = cluster()
     fake.agent('a1').deactivated = deactivated
     const check = listChecks(await plan(fake)).find(check => check.type === 'may-go-down') ?? expect.unreachable()
-    const ask = (isRetry = false) => mayGoDownCheck(check, fake.ctx, signal, isRetry)
+    const ask = (isRetry = false) => mayGoDownCheck(check, fake.ctx, gateContextOf({ signal, isRetry }))
     expect(await ask()).toMatchObject({ passed: true })
 
     fake.agent('a1').deactivated = !deactivated
@@ -227,7 +232,7 @@ describe('gates', () => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { Docker: after }
     const check = { type: 'docker-supported', node: 'a1', version: '2.1.1', before: { Docker: before } } as const
-    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ passed })
+    expect(await dockerSupportedCheck(check, ctx, gateContextOf({ signal }))).toMatchObject({ passed })
   })
 
   test.each([
@@ -237,13 +242,15 @@ describe('gates', () => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { Docker: after }
     const check = { type: 'docker-supported', node: 'a1', version: '1.12.5', before: { Docker: '17.06.2-ce' } } as const
-    expect(await dockerSupportedCheck(check, ctx, signal)).toMatchObject({ passed })
+    expect(await dockerSupportedCheck(check, ctx, gateContextOf({ signal }))).toMatchObject({ passed })
   })
 
   test('a host whose boot does not start what it needs would not come back', async () => {
     const { ctx, node } = cluster()
     node('a1').bootSays = { needs: 'docker.service' }
-    expect(await survivesRebootCheck({ type: 'survives-reboot', nodes: ['a1'] }, ctx, signal)).toMatchObject({
+    expect(
+      await survivesRebootCheck({ type: 'survives-reboot', nodes: ['a1'] }, ctx, gateContextOf({ signal })),
+    ).toMatchObject({
       passed: false,
       observed: expect.stringContaining('docker'),
     })
@@ -251,7 +258,8 @@ describe('gates', () => {
 
   test('an agent that a standby master can no longer reach does not pass', async () => {
     const { ctx, node } = cluster()
-    const ask = () => mastersReachAgentCheck({ type: 'masters-reach-agent', node: 'a1' }, ctx, signal)
+    const ask = () =>
+      mastersReachAgentCheck({ type: 'masters-reach-agent', node: 'a1' }, ctx, gateContextOf({ signal }))
     expect(await ask()).toMatchObject({ passed: true })
     const { host } = node('m3')
     const run = host.run.bind(host)
@@ -270,7 +278,7 @@ describe('gates', () => {
   test('a machine that has lost the mount of its data is not the same', async () => {
     const { ctx, node } = cluster()
     const ask = (run: string) =>
-      sameMachineCheck({ type: 'same-machine', node: 'a1' }, ctx, signal, false, { run } as never)
+      sameMachineCheck({ type: 'same-machine', node: 'a1' }, ctx, gateContextOf({ signal, run: { run } as never }))
     node('a1').bootSays = { data: 'xfs /srv srv.mount /srv/mesos', mount: '/srv xfs rw /dev/sdb 1-2' }
     await noteMachineState(ctx, 'a1', { run: 'this' } as never)
     expect(await ask('this')).toMatchObject({ passed: true })
@@ -287,7 +295,7 @@ describe('gates', () => {
       gateChecks['agent-registered'](
         { type: 'agent-registered', node: 'a1', id: agent('a1').id, asksAgent: true },
         ctx,
-        signal,
+        gateContextOf({ signal }),
       )
     expect(await ask()).toMatchObject({ passed: true })
     node('a1').flags = undefined
@@ -657,7 +665,7 @@ describe('a member', () => {
   test('is asked for a broker in its own turn, since one may have started after the plan', async () => {
     const { ensemble, planned } = await planMembers()
     const check = listChecks(planned).find(check => check.type === 'kafka-in-sync') ?? expect.unreachable()
-    const ask = () => gateChecks['kafka-in-sync'](check, ensemble.ctx, signal)
+    const ask = () => gateChecks['kafka-in-sync'](check, ensemble.ctx, gateContextOf({ signal }))
     expect(await ask()).toMatchObject({ passed: true })
 
     const withBroker = { exit: 0, stdout: printBootFacts('boot', { broker: 'yes' }), stderr: '' }

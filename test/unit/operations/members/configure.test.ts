@@ -16,6 +16,7 @@ import { listRollingParts } from '../../../../src/plan/estimate.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { asCommand } from '../../../utils/as-command.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { noteTexts, reportTexts, summaryNotes } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
@@ -141,11 +142,7 @@ describe('the plan', () => {
     const { ctx, append } = ensemble()
     const changes = [{ key: 'initLimit', from: null, to: '20' }]
     const ask = () =>
-      gateChecks['member-has-settings'](
-        { type: 'member-has-settings', node: 'zk1', changes },
-        ctx,
-        new AbortController().signal,
-      )
+      gateChecks['member-has-settings']({ type: 'member-has-settings', node: 'zk1', changes }, ctx, gateContextOf())
 
     expect(await ask()).toMatchObject({ passed: true })
     append('initLimit=7')

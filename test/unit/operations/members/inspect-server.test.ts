@@ -10,6 +10,7 @@ import { withVariables } from '../../../../src/base/shell/script.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { membersCanUpgradeCheck } from '../../../../src/operations/members/gates.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 import { openFolder, writeFiles } from './shell.ts'
 
@@ -43,7 +44,7 @@ async function server(version: string, { options = [] as string[] } = {}) {
     const { passed, observed } = await membersCanUpgradeCheck(
       { type: 'members-can-upgrade', to, members: [{ node: 'zk1', ...(isFromArchive && { programs }) }] },
       { ...ctx, hosts: { ...ctx.hosts, host: async () => ({ ...fake, run }) } },
-      new AbortController().signal,
+      gateContextOf(),
     )
     return passed ? 'ready' : observed
   }

@@ -16,6 +16,7 @@ import { getNoteText } from '../../../../src/plan/notes.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 import { formatShortPlan } from '../../plan/plan-text.ts'
@@ -29,7 +30,7 @@ function ensemble(nextVersionOfZk2: string) {
   const store = createDirectoryStore(scratch())
   const ctx = { ...fake.ctx, store: async () => store }
   const ask = <A extends Check['type']>(check: Extract<Check, { type: A }>) =>
-    gateChecks[check.type](check, ctx, new AbortController().signal)
+    gateChecks[check.type](check, ctx, gateContextOf())
   const check = async () =>
     (await runHealthChecks(ctx, selectHealthChecks('next-release', false, false, 'zookeeper')))[0]
   return { ...fake, ctx, ask, check }

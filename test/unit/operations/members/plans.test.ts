@@ -33,6 +33,7 @@ import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loo
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { asCommand } from '../../../utils/as-command.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
@@ -73,7 +74,7 @@ function ensemble(version = '3.8.6', size = 3, voters = size) {
   })
   const ctx = { ...fake.ctx, store: async () => store }
   const ask = <A extends Check['type']>(check: Extract<Check, { type: A }>) =>
-    gateChecks[check.type](check, ctx, new AbortController().signal)
+    gateChecks[check.type](check, ctx, gateContextOf())
   const host = (id: number) => hosts[id - 1] ?? expect.unreachable()
   return { ...fake, ctx, ask, host }
 }
@@ -257,7 +258,11 @@ test('a restart brings a quorum back beside a host that is off', async () => {
     name === 'zk3' ? Promise.reject(new NodeUnreachableError(name, { what: 'no route' })) : whole.hosts.host(name)
   const ctx = { ...whole, hosts: { ...whole.hosts, host } }
   const serves = (node: string) =>
-    gateChecks['members-serve']({ type: 'members-serve', members: [node], unlessNoneServes: true }, ctx, signal)
+    gateChecks['members-serve'](
+      { type: 'members-serve', members: [node], unlessNoneServes: true },
+      ctx,
+      gateContextOf({ signal }),
+    )
   for (const id of [1, 2]) member(id).process = undefined
 
   expect(JSON.stringify(await planMemberRestart(ctx, ['zk1', 'zk2'], { reason: 'x' }, 'ann'))).toContain(

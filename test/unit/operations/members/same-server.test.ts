@@ -5,6 +5,7 @@ import { sameAsModelCheck } from '../../../../src/operations/members/membership/
 import { noteServerTraits, sameServerCheck } from '../../../../src/operations/members/same-server-gate.ts'
 import { listJvmOptions, listTraitDifferences } from '../../../../src/operations/members/server-traits.ts'
 import { listFailures } from '../../../../src/plan/override.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 
 const before = {
@@ -56,9 +57,16 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   const ctx = { ...real, hosts: { ...real.hosts, host } }
   const { signal } = new AbortController()
   const ask = (onlyReports: boolean, run = 'r') =>
-    sameServerCheck({ type: 'same-server', node: 'zk1', onlyReports }, ctx, signal, false, {
-      ...{ run, dropped: new Set(), held: new Set() },
-    })
+    sameServerCheck(
+      { type: 'same-server', node: 'zk1', onlyReports },
+      ctx,
+      gateContextOf({
+        signal,
+        run: {
+          ...{ run, dropped: new Set(), held: new Set() },
+        },
+      }),
+    )
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
   await noteServerTraits(ctx, 'zk1', {
     run: 'r',
@@ -94,11 +102,7 @@ test('a new server must have the options of its model, but may have its own name
     member(id).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, ...options) }
   }
   const ask = () =>
-    sameAsModelCheck(
-      { type: 'same-as-model', node: 'zk2', model: 'zk1', serves: true },
-      ctx,
-      new AbortController().signal,
-    )
+    sameAsModelCheck({ type: 'same-as-model', node: 'zk2', model: 'zk1', serves: true }, ctx, gateContextOf())
   runWith(1, '-Dhost=zk1.example.org', '-Djute.maxbuffer=8000000')
   runWith(2, '-Dhost=zk2.example.org')
   expect(await ask()).toMatchObject({
@@ -115,7 +119,7 @@ test('a new server must not run an older release than its model, unless the plan
   const ask = (version: string, accepted: { acceptedRelease?: string } = {}) => {
     member(2).version = version
     const check = { type: 'same-as-model', node: 'zk2', model: 'zk1', serves: true, ...accepted } as const
-    return sameAsModelCheck(check, ctx, new AbortController().signal)
+    return sameAsModelCheck(check, ctx, gateContextOf())
   }
 
   expect(await ask('3.8.6')).toMatchObject({

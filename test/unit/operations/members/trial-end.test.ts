@@ -8,6 +8,7 @@ import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { describeLeftOutTrials, membersCanStartCheck } from '../../../../src/operations/members/trial/gates.ts'
 import { tryLoginAndTree } from '../../../../src/operations/members/trial/try-start.ts'
 import { gateOverrideCommandTemplate } from '../../../../src/plan/override.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 import { openFolder, shellWith, writeFiles } from './shell.ts'
 
@@ -65,7 +66,7 @@ async function openSite({ sections, trialStart, hasNoFolder }: Site, ends: reado
 async function askGateAt(site: Site, ...ends: readonly string[]) {
   const check = { type: 'members-can-start', members: [{ node: 'zk2' }] } as const
   const forRestore = site.isForRestore && { isForRestore: site.isForRestore }
-  return membersCanStartCheck({ ...check, ...forRestore }, await openSite(site, ends), new AbortController().signal)
+  return membersCanStartCheck({ ...check, ...forRestore }, await openSite(site, ends), gateContextOf())
 }
 
 const askGate = (...ends: readonly string[]) => askGateAt({}, ...ends)

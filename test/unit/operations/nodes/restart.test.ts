@@ -10,6 +10,7 @@ import { restartNodeHandler } from '../../../../src/operations/nodes/restart-nod
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { withConsent } from '../../../utils/consent.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -205,5 +206,5 @@ test.each([
 
   const first = stages[0]?.parts[0]
   if (first?.kind !== 'gate' || first.check.type !== 'service-answers') throw new Error('it must look first')
-  expect(await serviceAnswersCheck(first.check, fake.ctx, new AbortController().signal)).toMatchObject({ passed })
+  expect(await serviceAnswersCheck(first.check, fake.ctx, gateContextOf())).toMatchObject({ passed })
 })

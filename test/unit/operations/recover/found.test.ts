@@ -8,6 +8,7 @@ import {
   marathonKnowsTasksCheck,
   marathonRecoveredCheck,
 } from '../../../../src/operations/recover/gates.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const uuid = '11111111-2222-4333-8444-555555555555'
@@ -65,7 +66,7 @@ test('an agent is back only once it has registered again with its old id', async
     agentsReturnedCheck(
       { type: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id }] },
       cluster.ctx,
-      signal,
+      gateContextOf({ signal }),
     )
   cluster.agent('a2').awaited = true
 
@@ -93,7 +94,7 @@ test.each<[string, (cluster: FakeContext) => unknown]>([
   const verdict = await marathonRecoveredCheck(
     { type: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 4 },
     cluster.ctx,
-    signal,
+    gateContextOf({ signal }),
   )
 
   expect(verdict).toMatchObject({ passed: problem === '', observed: expect.stringContaining(problem) })
@@ -105,7 +106,11 @@ test('Marathon does not start unasked while an agent has brought a task that it 
     const cluster = fakeContext()
     cluster.frameworks.push({ id: 'ours', name: 'marathon', roles: [], connected: false, tasks: ids.map(running) })
     cluster.frameworks.push({ id: 'other', name: 'kafka', roles: [], connected: true, tasks: [running('kafka-0')] })
-    return marathonKnowsTasksCheck({ type: 'marathon-knows-tasks', frameworkId: 'ours' }, cluster.ctx, signal)
+    return marathonKnowsTasksCheck(
+      { type: 'marathon-knows-tasks', frameworkId: 'ours' },
+      cluster.ctx,
+      gateContextOf({ signal }),
+    )
   }
 
   expect(await ask(`web.instance-${uuid}._app.1`)).toMatchObject({ passed: true })

@@ -18,6 +18,7 @@ import { writeMasterListHandler } from '../../../../src/operations/recover/maste
 import { assessAddressChange } from '../../../../src/operations/recover/new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
@@ -131,7 +132,9 @@ describe('the old masters', () => {
     const check = { type: 'old-masters-silent', addresses: old } as const
 
     expect(await refusal(find(answers))).toMatch(/^REFUSED A master still answers at 127.0.7.2\./)
-    expect(await oldMastersSilentCheck(check, context(answers), AbortSignal.timeout(9000))).toMatchObject({
+    expect(
+      await oldMastersSilentCheck(check, context(answers), gateContextOf({ signal: AbortSignal.timeout(9000) })),
+    ).toMatchObject({
       passed: false,
     })
   })

@@ -17,6 +17,7 @@ import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { listMarathonZnodes } from '../../../utils/fake-session.ts'
 import { type FakeContext, type FakeTask, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -148,7 +149,7 @@ export async function askAt(
 }
 
 const ask = async <A extends Check['type']>(check: Extract<Check, { type: A }>, { ctx }: Scene, state?: RunState) =>
-  gateChecks[check.type](check, ctx, new AbortController().signal, false, state)
+  gateChecks[check.type](check, ctx, gateContextOf(state && { run: state }))
 
 async function takeBackup({ ctx, id, backup }: Scene, store: Store): Promise<void> {
   const writer = createBackupWriter({

@@ -5,6 +5,7 @@ import type { NextLaneChoice } from '../../../../src/engine/ports.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
+import { gateContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import fc from '../../../utils/fast-check.ts'
 
@@ -184,7 +185,7 @@ describe('agents', () => {
       gateChecks['agent-registered'](
         { type: 'agent-registered', node: 'a1', id: fake.agent('a1').id },
         fake.ctx,
-        new AbortController().signal,
+        gateContextOf(),
       )
     fake.agent('a1').active = false
     await askForA1()

@@ -1,9 +1,9 @@
 // Lanes share the leader's list of tasks, but none judges a step by a list from before it.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
+import { noRun } from '../../../../src/cluster/gates/checker.ts'
 import { copyMemory } from '../../../../src/plan/memory.ts'
 import { freshAnswerMs, readLedger } from '../../../../src/runs/rollout/ledger.ts'
-import { noRun } from '../../../../src/runs/rollout/progress.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }))

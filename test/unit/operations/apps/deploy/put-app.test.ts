@@ -7,6 +7,7 @@ import { appsSettledCheck } from '../../../../../src/operations/apps/deploy/gate
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
 import type { PinnedBackupObject } from '../../../../../src/plan/actions/backup.ts'
 import type { Action } from '../../../../../src/plan/actions.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { type FakeMarathon, fakeMarathon, withServices } from '../../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { backupWith, contextOf } from '../../restore/restore-backup.ts'
@@ -114,7 +115,10 @@ describe('an app that is to be given back', () => {
     expect(await perform({ within: 0, mayStall: true })).toBe('Marathon still deploys /a')
 
     const check = { type: 'apps-settled', apps: ['/a'], pods: [], onlyWarns: true } as const
-    expect(await appsSettledCheck(check, ctx)).toMatchObject({ onlyWarns: true, down: ['/a is being deployed'] })
+    expect(await appsSettledCheck(check, ctx, gateContextOf())).toMatchObject({
+      onlyWarns: true,
+      down: ['/a is being deployed'],
+    })
   })
 
   test('that Marathon keeps otherwise is not called done', async () => {

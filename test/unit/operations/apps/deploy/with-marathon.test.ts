@@ -15,6 +15,7 @@ import { exportApps } from '../../../../../src/operations/apps/export.ts'
 import { planMarathonRestore } from '../../../../../src/operations/restore/plan-marathon.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import type { RestoreMode } from '../../../../../src/plan/types.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
@@ -222,7 +223,11 @@ test('a stuck deployment holds up only its own apps, and those that depend on th
   async function passes(definition: object) {
     const gates = (await plan(definition)).stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'gate'))
     const checks = gates.flatMap(({ check }) => (check.type === 'no-deployments' ? check : []))
-    return Promise.all(checks.map(async check => (await noDeploymentsCheck(check, ctx, contextOf().signal)).passed))
+    return Promise.all(
+      checks.map(
+        async check => (await noDeploymentsCheck(check, ctx, gateContextOf({ signal: contextOf().signal }))).passed,
+      ),
+    )
   }
 
   expect(await passes(app('/tools/wiki'))).toEqual([true, true])
@@ -273,7 +278,9 @@ test('while 100 deployments wait, it names them, cancels none, and goes on when 
   await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow(
     new RegExp(`100 deployments.*/full-0 waits for memory.*stop ${first}`),
   )
-  expect(await noDeploymentsCheck({ type: 'no-deployments' }, ctx, contextOf().signal)).toMatchObject({
+  expect(
+    await noDeploymentsCheck({ type: 'no-deployments' }, ctx, gateContextOf({ signal: contextOf().signal })),
+  ).toMatchObject({
     passed: false,
     observed: expect.stringContaining('100 running: /full-0 waits for memory'),
   })

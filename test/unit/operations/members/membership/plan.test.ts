@@ -28,6 +28,7 @@ import { listChecks } from '../../../../../src/plan/types.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import { asCommand } from '../../../../utils/as-command.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
@@ -62,8 +63,7 @@ async function ensemble(size: number) {
     plan: (request: Partial<MembershipRequest> & ConsentFlags) =>
       fake.logIn().then(() => planMembershipChange(ctx, { add: [], remove: [], reason: 'test', ...request }, 'ann')),
     planRestart: () => fake.logIn().then(() => planEditedList(ctx, { reason: 'test' }, 'ann')),
-    ask: (check: Check, isRetry = false) =>
-      gateChecks[check.type](check as never, ctx, new AbortController().signal, isRetry),
+    ask: (check: Check, isRetry = false) => gateChecks[check.type](check as never, ctx, gateContextOf({ isRetry })),
   }
 }
 

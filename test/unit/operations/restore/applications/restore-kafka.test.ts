@@ -23,6 +23,7 @@ import { readSavedPlanForCommand, replanAndCompare } from '../../../../../src/ru
 import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
@@ -74,7 +75,7 @@ const checksOf = (plan: DcosPlan) => partsOf(plan).flatMap(part => (part.kind ==
 function askWhetherStopped(plan: DcosPlan, ctx: ClusterContext) {
   const check = checksOf(plan).find(check => check.type === 'applications-stopped')
   if (!check) throw new Error('the plan has no such gate')
-  return gateChecks['applications-stopped'](check, ctx, contextOf().signal)
+  return gateChecks['applications-stopped'](check, ctx, gateContextOf({ signal: contextOf().signal }))
 }
 
 describe('by path', unless(ensembleUnavailable), () => {

@@ -13,6 +13,7 @@ import { planEtcdRestore } from '../../../../../src/operations/restore/etcd/plan
 import { restoreEtcdV2KeysHandler } from '../../../../../src/operations/restore/etcd/restore-v2-keys.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../../../src/store/bytes.ts'
 import { etcdMissing } from '../../../../lab/etcd-programs.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { tarOf } from '../../../store/sample-backup.ts'
@@ -50,7 +51,8 @@ async function withCalico() {
     remove: (key: string) => fetch(`${url + key}?recursive=true`, { method: 'DELETE' }),
     list: async () => parseEtcdV2Keys(await (await fetch(`${url}/?recursive=true&sorted=true`)).text()),
     restart: () => restartCalicoHandler.perform({ type: 'restart-calico', node: 'm1' }, cluster.ctx, step),
-    check: () => calicoNetworkCheck({ type: 'calico-network', node: 'm1' }, cluster.ctx, step.signal, false),
+    check: () =>
+      calicoNetworkCheck({ type: 'calico-network', node: 'm1' }, cluster.ctx, gateContextOf({ signal: step.signal })),
   }
 }
 

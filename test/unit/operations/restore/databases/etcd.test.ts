@@ -14,6 +14,7 @@ import { swapDataHandler } from '../../../../../src/operations/restore/swap/swap
 import { getSwapDataFolder, getSwapStateFolder } from '../../../../../src/operations/restore/swap/swap-targets.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { etcdMissing } from '../../../../lab/etcd-programs.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { contextOf } from '../swap/swap-masters.ts'
@@ -34,11 +35,18 @@ function stepsOf(ctx: ClusterContext, { stages }: DcosPlan) {
     swap: () => swapDataHandler.perform({ type: 'swap-data', ...swap }, ctx, step),
     start: () => startAfterSwapHandler.perform({ type: 'start-after-swap', ...swap }, ctx, step),
     check: () =>
-      etcdRestoredCheck({ type: 'etcd-restored', masters: lay.masters }, ctx, step.signal, false, {
-        run: step.run,
-        dropped: new Set(),
-        held: new Set(),
-      }),
+      etcdRestoredCheck(
+        { type: 'etcd-restored', masters: lay.masters },
+        ctx,
+        gateContextOf({
+          signal: step.signal,
+          run: {
+            run: step.run,
+            dropped: new Set(),
+            held: new Set(),
+          },
+        }),
+      ),
     async all() {
       for (const each of [steps.stage, steps.stop, steps.swap, steps.start]) await each()
     },

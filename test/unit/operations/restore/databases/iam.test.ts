@@ -17,6 +17,7 @@ import { planRestore } from '../../../../../src/operations/restore/plan-restore.
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { until } from '../../../../lab/deadline.ts'
 import { asCommand } from '../../../../utils/as-command.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { contextOf } from '../swap/swap-masters.ts'
 import { folderMasters, optionsFor } from './folder-masters.ts'
@@ -122,7 +123,8 @@ describe('the restore', () => {
   test('saves the database for root alone, loads the dump, and leaves no copy of it', async () => {
     const { ctx, m1, plan, save, stepOf, logged } = await setUp()
     const action = restoreActionOf(await plan())
-    const check = () => iamRestoredCheck({ type: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
+    const check = () =>
+      iamRestoredCheck({ type: 'iam-restored', node: 'm1', source: action.source }, ctx, gateContextOf({ signal }))
     m1.program('/opt/mesosphere/bin/iam-database-restore', `stat -c %a "$1" >/var/lib/mode; cat "$1" >${database}`)
     expect(await check()).toMatchObject({ passed: false, observed: expect.stringContaining('configs, users') })
 
@@ -157,7 +159,9 @@ describe('the restore', () => {
     await expect(restoreIamHandler.perform(action, ctx, stepOf('iam/restore'))).rejects.toThrow("can't be dumped")
 
     expect([m1.read(database), existsSync(m1.path(uploaded))]).toEqual([current, false])
-    expect(await iamAnswersCheck({ type: 'iam-answers', node: 'm1' }, ctx, signal)).toMatchObject({ passed: false })
+    expect(await iamAnswersCheck({ type: 'iam-answers', node: 'm1' }, ctx, gateContextOf({ signal }))).toMatchObject({
+      passed: false,
+    })
   })
 
   test('a load that fails leads to its log, and going on without users names the danger at once', async () => {
@@ -167,7 +171,11 @@ describe('the restore', () => {
     m1.write(database, 'CREATE TABLE users (id INT8, uid STRING);\n')
 
     const error = await restoreIamHandler.perform(action, ctx, stepOf('iam/restore')).catch(thrown => thrown)
-    const verdict = await iamRestoredCheck({ type: 'iam-restored', node: 'm1', source: action.source }, ctx, signal)
+    const verdict = await iamRestoredCheck(
+      { type: 'iam-restored', node: 'm1', source: action.source },
+      ctx,
+      gateContextOf({ signal }),
+    )
 
     expect(m1.read(getSuggestedArgs(error.suggestion).at(-1) ?? '')).toBe('bad SQL\n')
     expect(verdict).toMatchObject({ passed: false, isFinal: true })

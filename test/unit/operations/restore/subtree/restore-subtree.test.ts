@@ -29,6 +29,7 @@ import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../../src/store/manifest.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
@@ -159,7 +160,11 @@ describe(name, unless(why), () => {
   const perform = (subtree: SubtreeRestore, token?: number) =>
     actionHandlers['restore-subtree'].perform({ type: 'restore-subtree', ...subtree }, ctx, context(token))
   const ask = (subtree: SubtreeRestore) =>
-    gateChecks['subtree-as-backup']({ type: 'subtree-as-backup', ...subtree }, ctx, context().signal)
+    gateChecks['subtree-as-backup'](
+      { type: 'subtree-as-backup', ...subtree },
+      ctx,
+      gateContextOf({ signal: context().signal }),
+    )
 
   describe('its members', () => {
     /** These masters are the fork. The fake nodes answer `srvr`, so that all report the same count. */

@@ -11,6 +11,7 @@ import { type DcosPlan, parsePlan } from '../../../../../src/plan/dcos-plan.ts'
 import { listActions } from '../../../../../src/plan/types.ts'
 import { actionHandlers } from '../../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import type { EnsembleMember } from '../../../clients/zookeeper/ensemble.ts'
 import { getClassPath, type ServerRelease } from '../../../clients/zookeeper/releases.ts'
@@ -121,7 +122,9 @@ export async function openScene(release: ServerRelease, memberCount = 1, jvmFlag
       token: 1,
     })
     const check = { type: 'subtree-as-backup', ...restore } as const
-    expect(await gateChecks['subtree-as-backup'](check, ctx, stepContext.signal)).toMatchObject({ passed: true })
+    expect(
+      await gateChecks['subtree-as-backup'](check, ctx, gateContextOf({ signal: stepContext.signal })),
+    ).toMatchObject({ passed: true })
   }
 
   async function undelete(path: string, flags: Partial<RestoreFlags> = {}, ctx = cluster.open().ctx) {

@@ -6,6 +6,7 @@ import { parseDataFileNames } from '../../../../../src/formats/zookeeper/choose-
 import { planRestore } from '../../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../../src/runs/gates.ts'
+import { gateContextOf } from '../../../../utils/contexts.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts, reportTexts } from '../../../../utils/plan-notes.ts'
@@ -156,7 +157,9 @@ describe('an undelete', unless(ensembleUnavailable), () => {
     const planned = await planRestore(open().ctx, undefined, { only: 'path:/app', how: 'merge', undelete: true })
 
     const quorum = planned.stages[0]?.parts[0]
-    expect(await gateChecks['zookeeper-quorum'](quorum.check, open().ctx, stepContext.signal)).toMatchObject({
+    expect(
+      await gateChecks['zookeeper-quorum'](quorum.check, open().ctx, gateContextOf({ signal: stepContext.signal })),
+    ).toMatchObject({
       passed: true,
     })
     await run(open().ctx, planned)
