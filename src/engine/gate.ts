@@ -87,7 +87,7 @@ const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
 async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
   const gateId = gate.id
-  if (!poll.hasPassed) driver.ports.lookingAt?.(gateId)
+  if (!poll.hasPassed) driver.ports.lookingAt(gateId)
   const answer = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
   if (!answer) return driver.halted(gateId)
   countdown.extendBy(answer.extraSeconds ?? 0)

@@ -76,13 +76,16 @@ export async function isStillNodesTurn(
   return choice !== undefined && 'start' in choice && choice.start === node
 }
 
-const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, waitingNodes: readonly NodeName[]): LaneOverview => ({
+/** The part of the overview that does not follow from the run's state. */
+type Lanes = Pick<LaneOverview, 'candidates' | 'underWay' | 'failedNodes'>
+
+const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, waitingNodes: readonly NodeName[]): Lanes => ({
   candidates: waitingNodes,
   underWay: [...underWay],
   failedNodes: [...failedLanes, ...toRetry].map(({ node }) => node),
 })
 
-async function choose(driver: RunDriver, part: RollingPart, overview: LaneOverview): Promise<NextLaneChoice> {
+async function choose(driver: RunDriver, part: RollingPart, overview: Lanes): Promise<NextLaneChoice> {
   const { ports, state } = driver
   const nextLaneChoice = await ports.choose(
     part,

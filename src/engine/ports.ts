@@ -22,7 +22,7 @@ export interface StepContext {
    */
   readonly attempt: number
   /** True if an operator agreed that this attempt may repair what the last one left. */
-  readonly mayRepair?: boolean
+  readonly mayRepair: boolean
   /**
    * Set only for the cleanup step of a `during` block: the steps inside it that were started. They must end before the
    * service starts, or a late stop or copy would disturb it.
@@ -30,17 +30,17 @@ export interface StepContext {
   readonly stepsToAwait?: readonly { readonly part: PartId; readonly attempt: number }[]
   readonly token: number
   /** Returns the finished actions of this run, in plan order. */
-  finished?(): readonly ActionData[]
+  finished(): readonly ActionData[]
   /** Returns the actions of all steps, in plan order. */
-  planned?(): readonly ActionData[]
+  planned(): readonly ActionData[]
   /** What a gate knows of the run. */
-  getRunInfo?(): GateRunInfo
+  getRunInfo(): GateRunInfo
   /** True if an operator's override has accepted this for the rest of the run. */
-  isAccepted?(name: string): boolean
+  isAccepted(name: string): boolean
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */
-  recordName?(chosenName: string): Promise<void>
+  recordName(chosenName: string): Promise<void>
   /** Returns the last name that the given step recorded with `recordName`. */
-  nameOf?(namingStepId: PartId): string | undefined
+  nameOf(namingStepId: PartId): string | undefined
   /**
    * Aborted when the lock is lost or the operator detaches, but never for the cleanup step of a `during` block. The
    * handler should then stop following the step on the node and throw; that step finishes on its own.
@@ -109,13 +109,13 @@ export interface LaneOverview {
   readonly candidates: readonly NodeName[]
   readonly underWay: readonly NodeName[]
   /** Lanes that have failed, and may have left a step running. */
-  readonly failedNodes?: readonly NodeName[]
+  readonly failedNodes: readonly NodeName[]
   /** Unfinished lanes in which a step other than a hook has started, also those on hold. */
-  listBegun?(): readonly NodeName[]
-  readonly droppedNodes?: ExcusedNodes['dropped']
+  listBegun(): readonly NodeName[]
+  readonly droppedNodes: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
-  hasVerified?(checkType: string): boolean
-  readonly run?: GateRunInfo
+  hasVerified(checkType: string): boolean
+  readonly run: GateRunInfo
 }
 
 export interface PlannedNodeMissingFromCluster {
@@ -197,7 +197,7 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   /** Passes an event to the renderers, which can't influence the run. */
   emit(runEvent: TimestampedRunEvent): void
   /** Called before a gate is asked or a step is probed. That may take long, and has no event until it is over. */
-  lookingAt?(partId: PartId): void
+  lookingAt(partId: PartId): void
   /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

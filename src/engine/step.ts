@@ -23,7 +23,7 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   const haltReason = driver.halted(part)
   if (haltReason) return haltReason
 
-  driver.ports.lookingAt?.(part)
+  driver.ports.lookingAt(part)
   const probeResult =
     step.isHook && (await driver.isOnlyChecked?.())
       ? ({ result: 'in-place' } as const)

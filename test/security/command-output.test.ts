@@ -9,7 +9,6 @@ import { DcosctlError, errorMessage } from '../../src/base/errors.ts'
 import type { ClusterContext } from '../../src/cluster/context/cluster-context.ts'
 import type { RunEvent, RunStopReason } from '../../src/engine/events.ts'
 import { createJournal } from '../../src/engine/journal-file.ts'
-import type { StepContext } from '../../src/engine/ports.ts'
 import { getRunFolder, getRunsFolder } from '../../src/engine/runs.ts'
 import { summarizeLockHolder } from '../../src/health/status/lock-summary.ts'
 import { collectSupportFiles } from '../../src/health/support/collect.ts'
@@ -20,6 +19,7 @@ import { getRunError } from '../../src/runs/reports/explain-outcome.ts'
 import { buildRunHtmlReport } from '../../src/runs/reports/html-report.ts'
 import { askCheckHook, runHookHandler } from '../../src/runs/rollout/hooks.ts'
 import { getRolloutStrategy } from '../../src/runs/rollout/strategy.ts'
+import { stepContextOf } from '../utils/contexts.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
 
@@ -31,7 +31,7 @@ const run = '2026-11-20T020000Z-0001'
 const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
 const { signal } = new AbortController()
 const stepId = 'agents/a1/restart'
-const stepContext: StepContext = { run, part: stepId, attempt: 1, token: 1, signal, log() {} }
+const stepContext = stepContextOf({ run, part: stepId, signal })
 
 /** Returns a cluster whose hooks fail with that output, and what its webhook has received. */
 async function createCluster() {

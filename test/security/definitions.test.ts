@@ -196,6 +196,7 @@ async function journalOf(plan: DcosPlan, ctx: ClusterContext): Promise<string> {
     interruption: { stop: signal, detach: signal },
     stepEnded: ignore,
     emit: ignore,
+    lookingAt() {},
     rendererFailed: ignore,
   })
   await journal.close()

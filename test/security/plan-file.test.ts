@@ -22,6 +22,7 @@ import { assertJournalIsPrivate } from '../../src/runs/journal-owner.ts'
 import { resumeRun } from '../../src/runs/resume.ts'
 import { readSavedPlanForCommand, replanAndCompare } from '../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
+import { stepContextOf } from '../utils/contexts.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
 import { everyAction, everyCheck, everyPart } from './every-part.ts'
@@ -219,7 +220,7 @@ async function scriptsOf(action: Action): Promise<readonly string[]> {
     put: async () => {},
   }
   const listening = { ...ctx, hosts: { ...ctx.hosts, host: async () => host } }
-  const context = { run: 'run-1', part: 'a', attempt: 1, token: 1, signal: tired.signal, log: () => {} }
+  const context = stepContextOf({ run: 'run-1', part: 'a', signal: tired.signal })
   const performer: { probe: unknown; perform: unknown } = actionHandlers[action.type]
   for (const does of [performer.probe, performer.perform])
     if (typeof does === 'function') await Promise.resolve(does(action, listening, context)).catch(() => {})

@@ -77,7 +77,7 @@ const refusedExit = 4
 /** The id of the old boot is journaled first. So whoever continues the step sees whether the reboot has happened. */
 export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
   async probe({ node, timeLimit }, ctx, stepContext) {
-    const oldBootId = stepContext.nameOf?.(stepContext.part)
+    const oldBootId = stepContext.nameOf(stepContext.part)
     const probeOnce = async () => {
       const rebootStepState = await probeNodeScriptState(ctx, node, stepContext)
       if (rebootStepState.state === 'unclear') return rebootStepState
@@ -95,7 +95,7 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
 
   async perform(action, ctx, stepContext) {
     const { node, timeLimit } = action
-    const oldBootId = stepContext.nameOf?.(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
+    const oldBootId = stepContext.nameOf(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
     if (oldBootId === undefined) return 'it needs no reboot'
     // The run may have moved to another host since the id was journaled.
     await refuseControlHost(node, oldBootId)
@@ -134,7 +134,7 @@ async function recordBootIfDue(
   const currentBootId = await fetchBootId(ctx, node)
   await refuseControlHost(node, currentBootId)
   await noteMachineState(ctx, node, stepContext)
-  await stepContext.recordName?.(currentBootId)
+  await stepContext.recordName(currentBootId)
   return currentBootId
 }
 

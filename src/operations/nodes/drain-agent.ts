@@ -31,7 +31,7 @@ export const activateAgentHandler = createStateChangeHandler(
 /** Ends the block in which instances are moved. A drain can't be taken back. */
 export const reopenAgentHandler: EngineActionHandler<ActionOf<'reopen-agent'>, ClusterContext, StepResult> = {
   probe: async ({ node }, _ctx, step) =>
-    step.finished?.().some(action => action.type === 'drain-agent' && 'node' in action && action.node === node)
+    step.finished().some(action => action.type === 'drain-agent' && 'node' in action && action.node === node)
       ? 'in-place'
       : 'absent',
 

@@ -27,11 +27,11 @@ export async function backUpLaterWrites(
   stepContext: StepContext,
   replacesWritesAfter: (zxid: bigint) => Promise<boolean>,
 ): Promise<void> {
-  const { plan, steps, drivers = [] } = stepContext.getRunInfo?.() ?? {}
+  const { plan, steps, drivers = [] } = stepContext.getRunInfo()
   const first = plan && findBackupFirst(plan)
   if (!first?.action.back || drivers.length < 2 || steps?.get(first.id)?.is !== 'finished') return
 
-  const earlierNames = parseNames(stepContext.nameOf?.(stepContext.part))
+  const earlierNames = parseNames(stepContext.nameOf(stepContext.part))
   const lastName = earlierNames.at(-1) ?? getNameOfBackupBeforeRestore(stepContext.run)
   // Without the last backup, nothing that the step replaces is known to be in one.
   const savedZxid = await readBackupZxid(ctx, first.action.store, lastName).catch(() => undefined)
@@ -46,7 +46,7 @@ export async function backUpLaterWrites(
     if (!first.optional || stepContext.signal.aborted) throw error
     return stepContext.log(`What was written during the pause is in no backup: ${errorMessage(error)}`, 'warning')
   }
-  await stepContext.recordName?.([...earlierNames, name].join(' '))
+  await stepContext.recordName([...earlierNames, name].join(' '))
 }
 
 async function readBackupZxid(ctx: ClusterContext, storeAddress: string, backup: string): Promise<bigint | undefined> {

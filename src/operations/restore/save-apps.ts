@@ -89,7 +89,7 @@ async function saveInRunFolder({ ids }: SaveApps, ctx: ClusterContext, stepConte
   const live = await fetchLiveMarathonState(ctx)
   const files = buildAppExportFiles({ ...live, apps: live.apps.filter(({ id }) => ids.includes(id)) }, '/')
 
-  await stepContext.recordName?.(folder)
+  await stepContext.recordName(folder)
   for (const { path, text } of files) {
     await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 })
     await writeFileAtomically(join(folder, path), text, 0o600)

@@ -43,7 +43,7 @@ export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
   },
 
   async perform(action, ctx, stepContext) {
-    const memory = stepContext.getRunInfo?.().memory
+    const memory = stepContext.getRunInfo().memory
     if (action.isFinal && memory && !haveTasksEnded(memory)) return 'no task has ended, so none is needed'
 
     const storeContexts = listTargetStores(ctx, action, stepContext)
@@ -83,7 +83,8 @@ function listTargetStores(
   { store: storeLocation }: ActionOf<'take-second-backup'>,
   stepContext: StepContext,
 ): readonly ClusterContext[] {
-  const copyStoreNames = (stepContext.planned?.() ?? [])
+  const copyStoreNames = stepContext
+    .planned()
     .filter(isCopy)
     .flatMap(({ takenBy, to }) => (takenBy === stepContext.part ? to : []))
   return [{ ...ctx, store: () => openStoreNamedInPlan(ctx, storeLocation) }, ...contextsForStores(ctx, copyStoreNames)]
@@ -105,7 +106,7 @@ async function takeBackupIn(
   const store = await ctx.store()
   const backupAction = await planFreshBackup(ctx, { ...action, store: store.where })
   const backupName = createRunName(await getSkewCorrectedBackupTime(ctx), randomBytes(2).toString('hex'))
-  await stepContext.recordName?.(backupName)
+  await stepContext.recordName(backupName)
   if (ctx.copy) await recordPendingCopyToMainStore(ctx, backupName)
   await withRecordingOfWrittenBackup(takeBackupHandler).perform(backupAction, ctx, { ...stepContext, run: backupName })
   return checkBackup(ctx, store, backupName)
@@ -116,7 +117,7 @@ async function takeBackupIn(
  * store.
  */
 const getRecordedName = (stepContext: StepContext, stepId: PartId): string | undefined =>
-  runNameSchema.optional().parse(stepContext.nameOf?.(stepId))
+  runNameSchema.optional().parse(stepContext.nameOf(stepId))
 
 interface StoreLookup {
   readonly storeCtx: ClusterContext

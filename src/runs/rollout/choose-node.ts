@@ -6,7 +6,6 @@ import { fetchAgents, getAgentName } from '../../cluster/discovery/mesos/mesos-l
 import { findUndrainedUnreachableAgents } from '../../cluster/discovery/mesos/unreachable-agents.ts'
 import { findNodesRunningSteps } from '../../cluster/discovery/nodes/busy-nodes.ts'
 import { formatRunningStep, runningStepsSuggestion } from '../../cluster/discovery/nodes/running-steps.ts'
-import { noRun } from '../../cluster/gates/checker.ts'
 import { listAgentsAbsentTooLong, resetAgentUnreachableTimer } from '../../cluster/gates/mesos/agent-absence.ts'
 import type { EnginePorts, GateRunInfo, LaneOverview, NextLaneChoice } from '../../engine/ports.ts'
 import type { Action } from '../../plan/actions.ts'
@@ -38,24 +37,16 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
  */
 async function chooseAgentInOrder(
   rolling: RollingPart<Action, Check>,
-  {
-    candidates,
-    underWay,
-    failedNodes = [],
-    droppedNodes,
-    hasVerified: hasPassedGate,
-    listBegun,
-    run = noRun,
-  }: LaneOverview,
+  { candidates, underWay, failedNodes, droppedNodes, hasVerified: hasPassedGate, listBegun, run }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
   const { lanes: plannedLanes } = rolling
   const atMost = getWidth(rolling, run.rollings?.get(rolling.id)?.changedNodes.length ?? 0)
   const { agents: agentsFromMesos, unreachable } = await fetchAgents(ctx)
   const allAgents = agentsFromMesos.map(mesosAgent => ({ ...mesosAgent, name: getAgentName(ctx, mesosAgent) }))
-  const countsTowardLimit = (nodeName: NodeName) => !underWay.includes(nodeName) && !droppedNodes?.has(nodeName)
+  const countsTowardLimit = (nodeName: NodeName) => !underWay.includes(nodeName) && !droppedNodes.has(nodeName)
   // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
-  const nodesInMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
+  const nodesInMaintenance = isMaintenance(rolling) ? listBegun().filter(countsTowardLimit) : []
   const drainedAgent = allAgents.find(
     agent =>
       isAgentDeactivated(agent) &&
@@ -66,7 +57,7 @@ async function chooseAgentInOrder(
   if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
-  const lost = unreachable > 0 && hasPassedGate?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
+  const lost = unreachable > 0 && hasPassedGate('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
   const liveAgentNames = new Set(allAgents.flatMap(({ name, state }) => (state === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const liveName of liveAgentNames) resetAgentUnreachableTimer(ctx, liveName)
@@ -78,7 +69,7 @@ async function chooseAgentInOrder(
   if (stepRunningOnMaster) return { wait: formatRunningStep(stepRunningOnMaster), suggestion }
 
   const allAgentNames = [
-    ...plannedLanes.flatMap(({ node }) => (droppedNodes?.has(node) ? [] : [node])),
+    ...plannedLanes.flatMap(({ node }) => (droppedNodes.has(node) ? [] : [node])),
     ...allAgents.map(({ name }) => name),
     ...lost.map(({ node }) => node),
   ]
@@ -92,9 +83,9 @@ async function chooseAgentInOrder(
   )
   if (!nextNode) return { wait: 'no node is waiting' }
   // Finishing or restarting an agent that is down takes nothing away, however many others are.
-  if (down.has(nextNode) && (hasStep(rolling, 'restart-node') || listBegun?.().includes(nextNode)))
+  if (down.has(nextNode) && (hasStep(rolling, 'restart-node') || listBegun().includes(nextNode)))
     return { start: nextNode, reason: 'down already' }
-  const longAbsentAgents = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
+  const longAbsentAgents = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes.has(node))
   if (longAbsentAgents.length > 0)
     return {
       wait: `waiting for ${formatShortList(longAbsentAgents)}: Mesos is about to give up on ${longAbsentAgents.length === 1 ? 'it' : 'them'}`,

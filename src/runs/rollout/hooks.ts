@@ -59,9 +59,9 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
   probe: async () => 'absent',
   async perform({ node, hook: hookName }, ctx, { run, signal, log, planned, isAccepted }) {
     // No node is taken out that could not be put back. `planned` walks the whole plan, so it is asked last.
-    const isPutBack = () => planned?.().some(action => 'hook' in action && action.hook === 'afterNode')
+    const isPutBack = () => planned().some(action => 'hook' in action && action.hook === 'afterNode')
     const missing = [...new Set([hookName, 'afterNode' as const])]
-      .filter(name => ctx.file.hooks?.[name] === undefined && !isAccepted?.(`hooks.${name}`))
+      .filter(name => ctx.file.hooks?.[name] === undefined && !isAccepted(`hooks.${name}`))
       .filter(name => name === hookName || isPutBack())
       .map(name => `hooks.${name}`)
     if (missing.length > 0)

@@ -9,7 +9,6 @@ import { killInstances, resetLaunchDelay } from '../../clients/marathon/kill-ins
 import { fetchLaunchQueue, type LaunchQueueEntry } from '../../clients/marathon/queue.ts'
 import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon/marathon.ts'
-import { noRun } from '../../cluster/gates/checker.ts'
 import type { GateRunInfo, StepContext } from '../../engine/ports.ts'
 import { deactivateAgentHandler } from '../../operations/nodes/drain-agent.ts'
 import type { ActionOf } from '../../plan/actions.ts'
@@ -55,7 +54,7 @@ export const moveInstancesHandler: ActionHandler<'move-instances'> = {
   async perform(action, ctx, step) {
     const { node, id, within, every } = action
     await deactivateAgentHandler.perform({ type: 'deactivate-agent', node, id }, ctx, step)
-    const run = step.getRunInfo?.() ?? noRun
+    const run = step.getRunInfo()
     const move: Move = { ctx, run, node, log: step.log, waits: new Map(), movedCounts: new Map(), givenUp: new Set() }
     // As long as a gate may wait.
     const endsAt = performance.now() + 2 * within * 1000

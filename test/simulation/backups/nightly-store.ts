@@ -7,6 +7,7 @@ import type { ClusterContext } from '../../../src/cluster/context/cluster-contex
 import { createRunName } from '../../../src/engine/runs.ts'
 import { formatChecksumsFile, type Manifest, serializeManifest } from '../../../src/store/manifest.ts'
 import { createBackupSignature } from '../../../src/store/signed.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { type MemoryStore, memoryStore } from './memory-store.ts'
@@ -111,7 +112,7 @@ export const backupsIn = ({ objects }: MemoryStore): string[] =>
 
 /** The removals of a prune, as the engine carries them out. */
 export async function pruneOnce(ctx: ClusterContext): Promise<void> {
-  const context = { run: 'r', part: 'p', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
+  const context = stepContextOf({ token: 0 })
   const { plan } = await planPrune(ctx, new Date())
   for (const part of plan.stages.flatMap(({ parts }) => parts))
     if (part.kind === 'step' && part.action.type === 'remove-backup')

@@ -14,6 +14,7 @@ import { zookeeperCopyScript } from '../../../src/formats/zookeeper/hot-copy.ts'
 import type { PlannedBackupObject } from '../../../src/plan/actions/backup.ts'
 import type { ObjectContent } from '../../../src/store/content.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { recordedLog } from '../formats/replicated-log/fixtures.ts'
@@ -59,14 +60,11 @@ async function taken(
     objects,
     absent: [],
   } as const
-  await takeBackupHandler.perform(action, fake.ctx, {
-    run: '2026-11-20T020000Z-7f3a',
-    part: 'backup/take',
-    attempt: 1,
-    token: 0,
-    signal: new AbortController().signal,
-    log: () => {},
-  })
+  await takeBackupHandler.perform(
+    action,
+    fake.ctx,
+    stepContextOf({ run: '2026-11-20T020000Z-7f3a', part: 'backup/take', token: 0 }),
+  )
   const { whole } = await listBackups(store, fake.ctx.file.cluster)
   return whole[0]?.objects[0]?.content
 }

@@ -10,6 +10,7 @@ import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { hasObjectKind } from '../../../src/store/manifest.ts'
 import { objectAt, parseJson } from '../../lab/services/json.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fixture, recordedLog } from '../formats/replicated-log/fixtures.ts'
@@ -56,14 +57,12 @@ async function taken() {
       objects: [{ name: 'replicated-log/m1.tar', what: 'replicated-logs', from: 'm1', orElse: ['m2', 'm3'] }],
     },
     fake.ctx,
-    {
+    stepContextOf({
       run: '2026-11-20T020000Z-7f3a',
       part: 'backup/take',
-      attempt: 1,
       token: 0,
-      signal: new AbortController().signal,
       log: text => said.push(String(text)),
-    },
+    }),
   )
   const [manifest] = (await listBackups(store, fake.ctx.file.cluster)).whole
   const object = manifest?.objects.find(each => hasObjectKind(each, 'replicated-logs'))

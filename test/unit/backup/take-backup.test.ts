@@ -14,6 +14,7 @@ import type { Action } from '../../../src/plan/actions.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { signatureFileName } from '../../../src/store/manifest.ts'
 import { type Store, StoreError } from '../../../src/store/store.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { normalIn } from '../store/counted-backup.ts'
@@ -62,15 +63,13 @@ function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: 
     objects,
     absent,
   }
-  const stepContext: StepContext = {
+  const stepContext = stepContextOf({
     run,
     part: 'backup/take',
-    attempt: 1,
     token: 0,
-    signal: new AbortController().signal,
     log: text => said.push(String(text)),
     ...more,
-  }
+  })
   return {
     said,
     look: () => takeBackupHandler.probe(action, fake.ctx, stepContext),

@@ -2,13 +2,13 @@
 
 import { expect, test } from 'vitest'
 import type { StepContext } from '../../../src/engine/ports.ts'
-import { gateContextOf } from '../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../utils/contexts.ts'
 import { checkers, FakeCluster, performers } from './fake-cluster.ts'
 
 const never = new AbortController().signal
 
 function stepContext(part: string, attempt = 1, stepsToAwait?: StepContext['stepsToAwait']): StepContext {
-  return { run: 'r', part, attempt, token: 1, signal: never, log: () => {}, ...(stepsToAwait ? { stepsToAwait } : {}) }
+  return stepContextOf({ part, attempt, signal: never, ...(stepsToAwait ? { stepsToAwait } : {}) })
 }
 
 test('a node does what it was told to although nobody follows it', async () => {

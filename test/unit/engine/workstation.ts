@@ -137,6 +137,7 @@ export class Workstation {
         if (this.rendererThrows) throw new Error('the terminal is gone')
         this.told.push(event)
       },
+      lookingAt() {},
       rendererFailed: error => this.rendererErrors.push(error),
     }
   }

@@ -7,6 +7,7 @@ import { formatPlan } from '../../../src/plan/text.ts'
 import { countTurns, getAutoWidthRule, getWidth } from '../../../src/plan/width.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { describeSettingsDrift } from '../../../src/runs/settings-drift.ts'
+import { laneOverviewOf } from '../../utils/contexts.ts'
 import { cluster } from '../runs/busy-cluster.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2027-01-04T12:00:00Z') }))
@@ -64,7 +65,7 @@ test('an agent that is down counts against the width of the moment', async () =>
   const choose = (changedNodes: readonly string[]) =>
     chooseNextNode(
       agents,
-      { candidates: ['a9'], underWay: [], run: { rollings: new Map([['agents', { changedNodes }]]) } },
+      laneOverviewOf({ candidates: ['a9'], run: { rollings: new Map([['agents', { changedNodes }]]) } as never }),
       { ...fake.ctx, cache: new Map() },
     )
 

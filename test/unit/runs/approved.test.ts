@@ -22,6 +22,7 @@ import {
   savePlan,
 } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { reportTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -186,16 +187,16 @@ test('a hook without its command fails until it is waived, and no node is taken 
   const perform = (hook: 'beforeNode' | 'afterNode', ...waived: readonly string[]) => {
     const waivers = waived.map(name => createOverrideGateEvent(stateAfter(started), name, 'ann', 'no balancer'))
     const { accepted } = stateAfter(started, ...waivers)
-    return runHookHandler.perform({ type: 'run-hook', node: 'm1', hook }, ctx, {
-      run: 'r1',
-      part: 'masters/m1/hook',
-      attempt: 1,
-      token: 1,
-      signal: new AbortController().signal,
-      log() {},
-      planned: () => listActions(plan),
-      isAccepted: name => accepted.has(name),
-    })
+    return runHookHandler.perform(
+      { type: 'run-hook', node: 'm1', hook },
+      ctx,
+      stepContextOf({
+        run: 'r1',
+        part: 'masters/m1/hook',
+        planned: () => listActions(plan),
+        isAccepted: name => accepted.has(name),
+      }),
+    )
   }
 
   expect(listRollouts(plan)).toHaveLength(2)

@@ -9,6 +9,7 @@ import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { listChecks, listSteps } from '../../../src/plan/types.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
+import { laneOverviewOf } from '../../utils/contexts.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import { type FakeTask, fakeContext } from '../../utils/fake-world.ts'
 import { summaryNotes } from '../../utils/plan-notes.ts'
@@ -275,7 +276,9 @@ describe('before its turn', () => {
     const { fake, plan } = cluster(holds)
     const rolling = (await plan()).stages.flatMap(({ parts }) => parts).find(part => part.kind === 'rolling')
     const lanes = { candidates: ['a2', 'a4'], underWay: ['a1'] }
-    expect(await chooseNextNode(rolling ?? expect.unreachable(), lanes, fake.ctx)).toMatchObject({ start })
+    expect(await chooseNextNode(rolling ?? expect.unreachable(), laneOverviewOf(lanes), fake.ctx)).toMatchObject({
+      start,
+    })
   })
 
   test('Kafka must be in sync, before and after an agent with a broker', async () => {

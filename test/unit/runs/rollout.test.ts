@@ -15,6 +15,7 @@ import { runHookHandler } from '../../../src/runs/rollout/hooks.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -48,17 +49,7 @@ describe('a hook', () => {
     runHookHandler.perform(
       { type: 'run-hook', node: 'm2', hook: 'beforeNode' },
       cluster({ hooks: { beforeNode, timeLimit } }).ctx,
-      {
-        run: 'r1',
-        part: 'hook',
-        attempt: 1,
-        mayRepair: false,
-        token: 1,
-        signal,
-        log() {},
-        finished: () => [],
-        planned: () => [],
-      },
+      stepContextOf({ run: 'r1', part: 'hook', mayRepair: false, signal, finished: () => [], planned: () => [] }),
     )
 
   test('gets the node in variables', async () => {

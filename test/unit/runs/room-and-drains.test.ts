@@ -2,7 +2,6 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { hasLaneBegun, wasLaneTouched } from '../../../src/engine/lane-progress.ts'
-import type { StepContext } from '../../../src/engine/ports.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listPlanDifferences } from '../../../src/plan/compare.ts'
 import { listMissingAcceptances } from '../../../src/plan/consent.ts'
@@ -13,6 +12,7 @@ import { buildRunReport } from '../../../src/runs/reports/format-run.ts'
 import { moveInstancesHandler } from '../../../src/runs/rollout/move-instances.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { stepContextOf } from '../../utils/contexts.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import type { FakeContext } from '../../utils/fake-world.ts'
 import { noteTexts } from '../../utils/plan-notes.ts'
@@ -43,7 +43,7 @@ type Run = ReturnType<typeof fakeRun>
 function toStep(run: Run, lines: string[] = []) {
   const remember = async (changes: object) => run.applyEvent({ event: 'remembered', changes })
   const log = (text: string) => void lines.push(text)
-  return { signal: new AbortController().signal, log, getRunInfo: () => ({ ...run.state, remember }) } as StepContext
+  return stepContextOf({ log, getRunInfo: () => ({ ...run.state, remember }) })
 }
 
 async function move(fake: FakeContext, run: Run, lines?: string[]) {

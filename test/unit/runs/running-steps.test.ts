@@ -17,6 +17,7 @@ import { reportWhetherUpgradeCanStart } from '../../../src/runs/before-upgrade.t
 import { explainRunningSteps, findStepsOfLostRun } from '../../../src/runs/reports/loose-ends.ts'
 import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { laneOverviewOf } from '../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
@@ -90,7 +91,7 @@ describe('before an agent goes down', () => {
       patience: { within: 1, every: 1, steady: 0 },
     } as const
     const lanes = candidates.map(node => ({ node, parts: [] }))
-    return chooseNextNode(rolling('agents', 'Agents', rules, lanes), { candidates, underWay: [] }, fake.ctx)
+    return chooseNextNode(rolling('agents', 'Agents', rules, lanes), laneOverviewOf({ candidates }), fake.ctx)
   }
 
   test('an agent with a step counts as down until that ends, also if it is not in the plan', async () => {

@@ -1,7 +1,6 @@
 // No drain, patch or rollout takes more instances from a service than it can spare, unless the operator names it.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import type { StepContext } from '../../../src/engine/ports.ts'
 import { reopenAgentHandler } from '../../../src/operations/nodes/drain-agent.ts'
 import { planNodeDrain } from '../../../src/operations/nodes/plan-drain.ts'
 import { listMissingAcceptances } from '../../../src/plan/consent.ts'
@@ -14,6 +13,7 @@ import { chooseNextNode } from '../../../src/runs/rollout/choose-node.ts'
 import { moveInstancesHandler } from '../../../src/runs/rollout/move-instances.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { withConsent } from '../../utils/consent.ts'
+import { laneOverviewOf, stepContextOf } from '../../utils/contexts.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
 import type { FakeContext } from '../../utils/fake-world.ts'
 import { cluster, now, pass } from './busy-cluster.ts'
@@ -296,7 +296,9 @@ describe('the run', () => {
     add('/db', ['a1', 'a2', 'a3'], more)
     const rolling = listRollouts(await (kind === 'restart' ? plan() : maintain(fake, ['a1', 'a2', 'a4']))).at(-1)
 
-    expect(await chooseNextNode(rolling, { candidates: ['a2', 'a4'], underWay: ['a1'] }, fresh(fake))).toMatchObject({
+    expect(
+      await chooseNextNode(rolling, laneOverviewOf({ candidates: ['a2', 'a4'], underWay: ['a1'] }), fresh(fake)),
+    ).toMatchObject({
       start,
     })
   })
@@ -307,7 +309,9 @@ describe('the run', () => {
     add('/raft', ['a1', 'a1', 'a1'])
     const [rolling] = listRollouts(await maintain(fake, ['a1', 'a2', 'a3', 'a4']))
 
-    expect(await chooseNextNode(rolling, { candidates: ['a4'], underWay: ['a1', 'a2', 'a3'] }, fresh(fake))).toEqual({
+    expect(
+      await chooseNextNode(rolling, laneOverviewOf({ candidates: ['a4'], underWay: ['a1', 'a2', 'a3'] }), fresh(fake)),
+    ).toEqual({
       wait: 'a4 waits, since /raft needs room to move',
     })
   })
@@ -323,7 +327,9 @@ describe('the run', () => {
     Object.assign(getApp('/big'), fields)
     const [rolling] = listRollouts(await maintain(fake, ['a1', 'a2']))
 
-    expect(await chooseNextNode(rolling, { candidates: ['a2'], underWay: ['a1'] }, fresh(fake))).toMatchObject(choice)
+    expect(
+      await chooseNextNode(rolling, laneOverviewOf({ candidates: ['a2'], underWay: ['a1'] }), fresh(fake)),
+    ).toMatchObject(choice)
   })
 })
 
@@ -351,11 +357,7 @@ describe('a move', () => {
     }
     clock.onPause = () => hasRoom && !isDelayed && getApp('/raft').tasksRunning < count && made.start('/raft', 'a2')
     const remember = async (changes: object) => run.applyEvent({ event: 'remembered', changes })
-    const step = {
-      signal: new AbortController().signal,
-      log() {},
-      getRunInfo: () => ({ ...run.state, remember }),
-    } as StepContext
+    const step = stepContextOf({ getRunInfo: () => ({ ...run.state, remember }) })
     const agent = { node: 'a1', id: fake.agent('a1').id }
     return {
       ...made,

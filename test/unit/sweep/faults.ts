@@ -158,6 +158,7 @@ export function runOf(plan: DcosPlan, run = '2026-11-21T030000Z-0001') {
       interruption: { stop: never, detach: never },
       stepEnded: () => invalidateRequestCache(ctx),
       emit() {},
+      lookingAt() {},
       rendererFailed() {},
     }) as EnginePorts
   const state = () => {

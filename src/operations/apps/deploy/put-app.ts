@@ -46,7 +46,7 @@ export const putAppHandler: ActionHandler<'put-app'> = {
     if (changedFields.length === 0) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
     if (isHalfDone(current, changedFields)) return deploymentIds.length > 0 ? 'under-way' : 'absent'
     // The steps have changed the version, and left the count somewhere on the way.
-    if (stepContext.nameOf?.(stepContext.part) === loweringMark && needsOnlyScaling(action, state)) return 'absent'
+    if (stepContext.nameOf(stepContext.part) === loweringMark && needsOnlyScaling(action, state)) return 'absent'
     const isUnedited =
       olderId === undefined
         ? getDefinitionVersion(current) === was || (await isOnlyRolledBack(action, state))
@@ -98,7 +98,7 @@ const isHalfDone = (liveApp: AppDefinition | undefined, differingFields: readonl
 /** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): Promise<AppState> {
   const { kind, id, within } = action
-  let deploymentId = stepContext.nameOf?.(stepContext.part)
+  let deploymentId = stepContext.nameOf(stepContext.part)
   if (deploymentId === loweringMark) {
     // The last step of an earlier attempt may still lock the app.
     await waitForAppDeployments(ctx, action, stepContext)
@@ -112,13 +112,13 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
   const [lowering] = await assessLowerings(ctx, needsOnlyScaling(action, state) ? [scaling] : [])
 
   if (lowering) {
-    await stepContext.recordName?.(loweringMark)
+    await stepContext.recordName(loweringMark)
     await lowerInSteps(ctx, lowering, { within }, stepContext)
   } else if (changedFields.length > 0) {
     const definitionToSend = await buildDefinitionToSend(action, marathon, wanted, current)
     deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definitionToSend, current, settings)
     // So that a resumed run can roll it back.
-    if (action.rollBack) await stepContext.recordName?.(deploymentId)
+    if (action.rollBack) await stepContext.recordName(deploymentId)
   }
   if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(async error => {
@@ -179,7 +179,7 @@ export async function rollBackStalledDeploymentAndThrow(
     )
 
   const [count] = rollback.counts
-  if (count) await stepContext.recordName?.(loweringMark)
+  if (count) await stepContext.recordName(loweringMark)
   await performRollback(ctx, rollback, within, stepContext)
   const outcome = count
     ? `${count.id} is back at ${formatCount(count.newCount, 'instance')}`

@@ -37,7 +37,7 @@ export interface LoweringOptions {
 }
 
 export const isOutageAccepted = (appId: string, { getRunInfo }: StepContext): boolean =>
-  isAccepted(getRunInfo?.().plan?.accepted ?? [], getAppOutageRisk(appId))
+  isAccepted(getRunInfo().plan?.accepted ?? [], getAppOutageRisk(appId))
 
 /** @throws OperationError if the app would lose more than it can spare, and nobody has accepted that */
 export function assertOutageIsAccepted(lowering: Lowering, stepContext: StepContext): void {

@@ -21,7 +21,7 @@ export async function restageIncompleteData(ctx: ClusterContext, stepContext: St
     stepContext.log('the image is no longer complete on every master: copying it again')
     await handler.perform(action, ctx, stepContext)
   }
-  for (const stageAction of (stepContext.finished?.() ?? []).filter(isStageAction)) {
+  for (const stageAction of stepContext.finished().filter(isStageAction)) {
     if (isZookeeperImageAction(stageAction)) await ensureStaged(stageAction, stageZookeeperImageHandler)
     else if (stageAction.type === 'stage-log-image') await ensureStaged(stageAction, stageLogImageHandler)
     else if (stageAction.type === 'stage-etcd-image') await ensureStaged(stageAction, stageEtcdImageHandler)

@@ -118,7 +118,7 @@ export const maintenanceMutations: readonly Mutation[] = [
     name: 'maintain/reboot-once',
     rule: 'A step that is taken up again does not reboot its node again.',
     file: 'src/operations/maintain/steps.ts',
-    find: 'stepContext.nameOf?.(stepContext.part) ?? (await',
+    find: 'stepContext.nameOf(stepContext.part) ?? (await',
     replace: '(await',
     tests: ['test/unit/operations/maintain/maintain.test.ts'],
   },

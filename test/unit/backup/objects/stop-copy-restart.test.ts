@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { copyStoppedHandler, startAgainHandler } from '../../../../src/backup/objects/stop-copy-restart.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const action = { type: 'copy-stopped', node: 'm2', service: 'zookeeper' } as const
@@ -57,14 +58,7 @@ function nodeWhere(fake: FakeContext, answers: { copied?: boolean; active?: bool
   return { ctx, ran }
 }
 
-const context = {
-  run: 'r1',
-  part: 'zookeeper/copy',
-  attempt: 1,
-  token: 7,
-  signal: new AbortController().signal,
-  log: () => {},
-}
+const context = stepContextOf({ run: 'r1', part: 'zookeeper/copy', token: 7 })
 
 test('nothing was begun: absent; a copy beside a running service: in place; a copy beside a stopped one: to be done again', async () => {
   const fake = fakeContext()

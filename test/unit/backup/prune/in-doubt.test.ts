@@ -12,6 +12,7 @@ import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
 import { StoreError } from '../../../../src/store/store.ts'
 import { backupsIn, dayMs, nightlyStore } from '../../../simulation/backups/nightly-store.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 vi.mock('../../../../src/backup/read/versions-of-masters.ts', () => ({ fetchMasterDcosVersions: async () => [] }))
@@ -19,7 +20,7 @@ afterEach(() => void vi.useRealTimers())
 
 async function carryOut({ plan }: { readonly plan: DcosPlan }, ctx: ClusterContext): Promise<void> {
   for (const { action } of listTopLevelSteps(plan))
-    await actionHandlers[action.type].perform(action as never, { ...ctx, cache: new Map() }, { log() {} } as never)
+    await actionHandlers[action.type].perform(action as never, { ...ctx, cache: new Map() }, stepContextOf())
 }
 
 function site(keep: object) {

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { formatPruneTable, planPrune } from '../../../../src/backup/prune/plan.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
@@ -20,6 +19,7 @@ import {
   type VerificationRecord,
   writeVerificationRecord,
 } from '../../../../src/store/verified.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -47,14 +47,7 @@ async function takeAll(of: Store = store): Promise<void> {
   for (const day of days) await takeBackupAt(of, cluster, day)
 }
 
-const stepContext: StepContext = {
-  run: '2026-11-25T120000Z-0000',
-  part: 'remove/x',
-  attempt: 1,
-  token: 0,
-  signal: new AbortController().signal,
-  log: () => {},
-}
+const stepContext = stepContextOf({ run: '2026-11-25T120000Z-0000', part: 'remove/x', token: 0 })
 
 const actionsOf = async (ctx: ClusterContext): Promise<readonly Action[]> =>
   (await planPrune(ctx, now)).plan.stages

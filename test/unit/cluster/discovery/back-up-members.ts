@@ -5,24 +5,17 @@ import { expect } from 'vitest'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
 import { convertApiCopyToFiles } from '../../../../src/backup/objects/api-copy-as-files.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { loadTreeLikeServer } from '../../../../src/formats/zookeeper/loaded-tree.ts'
 import { spillZookeeperArchive } from '../../../../src/formats/zookeeper/open-archive.ts'
 import { decompressStream } from '../../../../src/store/compress.ts'
 import { getComponentsThatFailedToCopy } from '../../../../src/store/gaps.ts'
 import { readManifest } from '../../../../src/store/read-manifest.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { describeZnode } from './loopback-members.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
-export const stepContext: StepContext = {
-  run,
-  part: 'backup/take',
-  attempt: 1,
-  token: 0,
-  signal: new AbortController().signal,
-  log() {},
-}
+export const stepContext = stepContextOf({ run, part: 'backup/take', token: 0 })
 
 /** `absent` has the gaps, for which the command exits with 3. */
 export async function backUp(

@@ -13,7 +13,7 @@ import { quickHealthChecks } from '../../../../src/health/checks/default-checks.
 import { membersServeCheck } from '../../../../src/operations/members/gates.ts'
 import { planMemberRestart } from '../../../../src/operations/members/plan-restart.ts'
 import { restartMemberHandler } from '../../../../src/operations/members/steps.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeEnsemble, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 /** @param says what each member's script prints after the lines of a healthy one */
@@ -70,7 +70,7 @@ test('a member that a step has restarted is tried with its new settings', async 
   const ensemble = fakeEnsemble()
   const { ctx, ask, probes } = await open(ensemble)
   const { signal } = new AbortController()
-  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} }
+  const stepContext = stepContextOf({ signal })
 
   await restartMemberHandler.perform({ type: 'restart-member', node: 'zk3' }, ctx, stepContext)
   // An image may write zoo.cfg at its start, after the step has ended.

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { discoverAgents } from '../../../../src/cluster/discovery/mesos/mesos-leader.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
+import { laneOverviewOf } from '../../../utils/contexts.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
@@ -22,7 +23,7 @@ test('with ten thousand simulated agents, half of them down, choosing and counti
   const agents = rolling('agents', 'Agents', options, lanes)
 
   const { result, steps } = await countWork(async () => ({
-    choice: await chooseNextNode(agents, { candidates: names, underWay: [] }, fake.ctx),
+    choice: await chooseNextNode(agents, laneOverviewOf({ candidates: names }), fake.ctx),
     verdict: await verdictOf(fake, { type: 'agents-registered', expected: names }),
   }))
 

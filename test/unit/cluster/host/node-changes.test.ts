@@ -13,6 +13,7 @@ import { addChangesToCauses, findChangesOfSickNodes } from '../../../../src/heal
 import { formatCauseLines } from '../../../../src/health/causes/format-causes.ts'
 import { reportNodeChanges } from '../../../../src/operations/nodes/diff-node.ts'
 import { withNodeFactsRecorded } from '../../../../src/runs/actions.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import fc from '../../../utils/fast-check.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -204,7 +205,7 @@ test('a node is recorded before a step changes it', async () => {
   }
   const handler = withNodeFactsRecorded({ probe: async () => 'absent', perform })
 
-  await handler.perform({ type: 'restart-node', node: 'm1', role: 'master' }, ctx, undefined as never)
+  await handler.perform({ type: 'restart-node', node: 'm1', role: 'master' }, ctx, stepContextOf())
 
   expect(await findNodeChanges(ctx, 'm1')).toMatchObject({ peer: null, changes: [{ after: '5' }] })
 })

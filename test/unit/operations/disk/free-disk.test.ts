@@ -8,7 +8,6 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { freeDiskHandler } from '../../../../src/operations/disk/free-disk.ts'
 import {
   estimateSecondsUntilFull,
@@ -20,6 +19,7 @@ import { getMeasureVariables, measureDisksScript, parseNodeDisks } from '../../.
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -28,14 +28,7 @@ import { containers, runs, UsedNode } from './used-node.ts'
 
 type FreeDisk = Extract<Action, { type: 'free-disk' }>
 
-const stepContext: StepContext = {
-  run: 'r',
-  part: 'delete/images',
-  attempt: 1,
-  token: 1,
-  signal: new AbortController().signal,
-  log: () => {},
-}
+const stepContext = stepContextOf({ part: 'delete/images' })
 
 /** The steps by kind. Packages may be new: nobody can make them older. */
 async function planned(node: UsedNode) {

@@ -3,7 +3,6 @@
 import { appendFileSync, readFileSync, rmSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { buildEmptySnapshot } from '../../../../src/formats/zookeeper/write-snapshot.ts'
 import { collectNodeEvidence } from '../../../../src/health/causes/collect-evidence.ts'
 import { diagnoseEnsemble } from '../../../../src/health/causes/diagnose.ts'
@@ -12,16 +11,10 @@ import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
 import { listRefusals } from '../../../../src/operations/disk/refusals.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { MemberWithFiles } from './member-with-files.ts'
 
-const stepContext: StepContext = {
-  run: 'r',
-  part: 'delete/zookeeper',
-  attempt: 1,
-  token: 1,
-  signal: new AbortController().signal,
-  log: () => {},
-}
+const stepContext = stepContextOf({ part: 'delete/zookeeper' })
 
 const measure = ({ ctx }: MemberWithFiles) => measureDisks(ctx, { names: [] })
 

@@ -1,6 +1,5 @@
 // When what a framework left behind may be deleted, and that each step can be cut off and done again.
 import { describe, expect, test } from 'vitest'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import {
   destroyVolumesHandler,
   unreserveHandler,
@@ -8,6 +7,7 @@ import {
 import { assertNotInMarathon, findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { FrameworkSummary } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { SimulatedMarathon } from '../../clients/marathon/in-process.ts'
 import { reservedFor } from './reserved.ts'
@@ -95,14 +95,7 @@ describe('frameworks cleanup', () => {
 })
 
 describe('the steps on an agent', () => {
-  const stepContext: StepContext = {
-    run: 'r',
-    part: 'volumes/a1',
-    attempt: 1,
-    token: 1,
-    signal: new AbortController().signal,
-    log: () => {},
-  }
+  const stepContext = stepContextOf({ part: 'volumes/a1' })
   const of = { framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] }
   const destroying: Extract<Action, { type: 'destroy-volumes' }> = {
     type: 'destroy-volumes',

@@ -13,6 +13,7 @@ import { planFrameworkCleanup } from '../../../../src/operations/frameworks/plan
 import { listSteps } from '../../../../src/plan/types.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
 import { reportTexts } from '../../../utils/plan-notes.ts'
@@ -31,7 +32,7 @@ const sdk = (name: string, isLabelled: boolean): SdkService => ({
 })
 const stateOf = (service: SdkService, volume: string) => sdkTree(service, { task: { volume } })
 const ofMarathon = reservedFor('data', ['data_db#data#1'], () => ({ marathon_framework_id: 'F-marathon' }))
-const step = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
+const step = stepContextOf()
 
 describe('in a shared role', unless(ensembleUnavailable), () => {
   const server = realServer()

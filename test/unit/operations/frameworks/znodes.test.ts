@@ -9,6 +9,7 @@ import { planFrameworkCleanup } from '../../../../src/operations/frameworks/plan
 import type { Action } from '../../../../src/plan/actions.ts'
 import { listDeviations } from '../../../../src/plan/expected-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -45,14 +46,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     for (const path of ['/Tasks', '/Tasks/broker-0', '/ConfigTarget']) await create(pipe, `${top}${path}`)
     return top
   }
-  const context = (token = 1) => ({
-    run: 'run-1',
-    part: 'znodes/delete',
-    attempt: 1,
-    token,
-    signal: new AbortController().signal,
-    log: () => {},
-  })
+  const context = (token = 1) => stepContextOf({ run: 'run-1', part: 'znodes/delete', token })
   async function actionFor(name: string): Promise<Extract<Action, { type: 'delete-service-znodes' }>> {
     const { znodes } = await discoverFrameworks(ctx)
     const upTo = `0x${znodes.lastZxid.toString(16)}`

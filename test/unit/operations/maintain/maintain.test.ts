@@ -10,7 +10,6 @@ import * as batchClient from '../../../../src/cluster/discovery/zookeeper/zookee
 import { mastersReachAgentCheck } from '../../../../src/cluster/gates/nodes/registration.ts'
 import { machineScript } from '../../../../src/cluster/host/machine-state.ts'
 import * as journalFile from '../../../../src/engine/journal-file.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import * as sdk from '../../../../src/operations/frameworks/plans-complete-gate.ts'
 import { dockerSupportedCheck, survivesRebootCheck } from '../../../../src/operations/maintain/gates.ts'
@@ -29,7 +28,7 @@ import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
 import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { withConsent } from '../../../utils/consent.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, laneOverviewOf, stepContextOf } from '../../../utils/contexts.ts'
 import { printBootFacts } from '../../../utils/fake-node.ts'
 import { fakeRun } from '../../../utils/fake-run.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
@@ -481,7 +480,11 @@ describe('the next agent', () => {
       { underWay = [], begun = [] }: { underWay?: string[]; begun?: string[] } = {},
     ) => {
       invalidateRequestCache(fake.ctx)
-      const choice = await chooseNextNode(rolling, { candidates, underWay, listBegun: () => begun }, fake.ctx)
+      const choice = await chooseNextNode(
+        rolling,
+        laneOverviewOf({ candidates, underWay, listBegun: () => begun }),
+        fake.ctx,
+      )
       return 'start' in choice ? choice.start : choice.wait
     }
   }
@@ -512,7 +515,7 @@ describe('the next agent', () => {
     await run.ask('agents/a1/can-lose-tasks')
     fake.frameworks.at(-1).tasks.shift()
     const lanes = { candidates: ['a2'], underWay: ['a1'], run: run.state }
-    expect(await chooseNextNode(rolloutOf(planned), lanes, fake.ctx)).toEqual({
+    expect(await chooseNextNode(rolloutOf(planned), laneOverviewOf(lanes), fake.ctx)).toEqual({
       wait: 'a2 waits, since kafka also runs on a1',
     })
   })
@@ -560,14 +563,11 @@ describe('a reboot', () => {
       a1.bootId = `new-boot-${events.length}`
       step.state = 'lost'
     }
-    const context: StepContext = {
+    const context = stepContextOf({
       run: 'r1',
       part: 'agents/a1/reboot',
-      attempt: 1,
       mayRepair: false,
-      token: 1,
       signal,
-      log() {},
       finished: () => [],
       planned: () => [],
       nameOf: () => name,
@@ -575,7 +575,7 @@ describe('a reboot', () => {
         name = bootId
         events.push('journaled')
       },
-    }
+    })
     const reboot = ({ attempt = 1, onlyIfNeeded = false } = {}) =>
       rebootNodeHandler.perform({ type: 'reboot-node', node: 'a1', onlyIfNeeded, timeLimit: 0 }, ctx, {
         ...context,

@@ -2,13 +2,13 @@
 
 import { expect, test } from 'vitest'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { deactivateAgentHandler } from '../../../../src/operations/nodes/drain-agent.ts'
 import { offersOverride } from '../../../../src/plan/override.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { askCheck } from '../../../../src/runs/readiness.ts'
 import { mesosAgentMembershipProvider } from '../../../../src/runs/rollout/compare-agents.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const volume = {
@@ -63,7 +63,7 @@ test('the old id, which Mesos still lists, is not taken for the agent', async ()
 
 test('steps go to the new id', async () => {
   const { fake, a1, oldId } = await afterBoot()
-  await deactivateAgentHandler.perform({ type: 'deactivate-agent', node: 'a1', id: oldId }, fake.ctx, {} as StepContext)
+  await deactivateAgentHandler.perform({ type: 'deactivate-agent', node: 'a1', id: oldId }, fake.ctx, stepContextOf())
   expect(a1.deactivated).toBe(true)
 })
 

@@ -33,7 +33,7 @@ import { listNodesThatRunMayHaveStopped } from '../../../../src/runs/reports/loo
 import { readSavedPlanForCommand, replanAndCompare, savePlan } from '../../../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { asCommand } from '../../../utils/as-command.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../utils/contexts.ts'
 import { noteTexts, reportTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
@@ -402,7 +402,7 @@ test('a single server that comes back empty is stopped, and the pause prints the
   const action = { type: 'stop-empty-server', node: 'zk1', zxid: '0xd7' } as const
   const scripts: string[] = []
   member(1).answer = script => void scripts.push(script)
-  const perform = () => stopEmptyServerHandler.perform(action, ctx, { log: () => {} } as never)
+  const perform = () => stopEmptyServerHandler.perform(action, ctx, stepContextOf())
 
   expect(listRollingParts(plan)[0]?.lanes[0]?.parts.at(-4)).toMatchObject({ action })
   await perform()
@@ -459,7 +459,7 @@ test('a single server that comes back empty from a failed command is stopped too
     runInstallCommandHandler.perform(
       { type: 'run-install-command', node: 'zk1', to: '3.9.5', command: 'true', keptZxid: '0xd7' },
       { ...ctx, hosts: { ...ctx.hosts, host } },
-      { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} },
+      stepContextOf({ signal }),
     )
   const wasStopped = () => scripts.some(script => /\nstopService [^\n]*\n?$/.test(script))
 
@@ -732,14 +732,7 @@ test("the install command's secrets are in no script, output or error", async ()
   const put = vi.fn(async () => {})
   const hosts = { ...ctx.hosts, host: async (name: string) => ({ ...(await ctx.hosts.host(name)), put }) }
   const said: string[] = []
-  const stepContext = {
-    run: 'r',
-    part: 'p',
-    attempt: 1,
-    token: 1,
-    signal: new AbortController().signal,
-    log: (line: string) => said.push(line),
-  }
+  const stepContext = stepContextOf({ log: (line: string) => said.push(line) })
   const action = {
     type: 'run-install-command',
     node: 'zk1',
@@ -762,7 +755,7 @@ test("the install command's secrets are in no script, output or error", async ()
 
 test('an install command that ends with 0 and has installed nothing is a failed step', async () => {
   const { ctx, member } = ensemble()
-  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
+  const stepContext = stepContextOf()
   const action = { type: 'run-install-command', node: 'zk1', from: '3.8.6', to: '3.9.5', command: 'true' } as const
   const hosts = {
     ...ctx.hosts,
@@ -790,7 +783,7 @@ test('a member that serves late, and with the wrong version, needs a new run', a
 test('a restart that a reboot has cut off says so', async () => {
   const { ctx, steps } = ensemble()
   steps.becomes = { exit: 0, output: '', ends: 'cut-off' }
-  const stepContext = { run: 'r', part: 'p', attempt: 1, token: 1, signal: new AbortController().signal, log: () => {} }
+  const stepContext = stepContextOf()
 
   await expect(restartMemberHandler.perform({ type: 'restart-member', node: 'zk1' }, ctx, stepContext)).rejects.toThrow(
     'the node restarted while the step was running, so ZooKeeper may be down on zk1',

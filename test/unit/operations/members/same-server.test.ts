@@ -5,7 +5,7 @@ import { sameAsModelCheck } from '../../../../src/operations/members/membership/
 import { noteServerTraits, sameServerCheck } from '../../../../src/operations/members/same-server-gate.ts'
 import { listJvmOptions, listTraitDifferences } from '../../../../src/operations/members/server-traits.ts'
 import { listFailures } from '../../../../src/plan/override.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../utils/contexts.ts'
 import { fakeEnsemble, usualProcess } from '../../cluster/ensemble/fake-ensemble.ts'
 
 const before = {
@@ -68,14 +68,7 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
       }),
     )
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
-  await noteServerTraits(ctx, 'zk1', {
-    run: 'r',
-    part: 'p',
-    attempt: 1,
-    token: 1,
-    signal,
-    log: () => expect.unreachable(),
-  })
+  await noteServerTraits(ctx, 'zk1', stepContextOf({ signal, log: () => expect.unreachable() }))
   const lost = 'it has lost the JVM option -Da=b'
 
   expect(await ask(false)).toMatchObject({ passed: true, observed: 'nothing has changed' })
@@ -91,7 +84,7 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
 
   noted = ''
   member(1).answer = script => (script.includes('dependent') ? { exit: 1, stdout: '', stderr: 'no' } : undefined)
-  await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: () => {} })
+  await noteServerTraits(ctx, 'zk1', stepContextOf({ signal }))
   expect(await ask(false)).toMatchObject({ passed: false, unknown: true })
   expect(await ask(true)).toMatchObject({ passed: true })
 })

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { activateAgentHandler, drainAgentHandler } from '../../../../src/operations/nodes/drain-agent.ts'
 import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
 import { listMissingAcceptances } from '../../../../src/plan/consent.ts'
 import { listDeviations } from '../../../../src/plan/expected-plan.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 import { checkAndFormatPlan } from '../../plan/plan-text.ts'
@@ -131,14 +131,7 @@ describe('is refused', () => {
 })
 
 describe('the steps', () => {
-  const stepContext: StepContext = {
-    run: 'r',
-    part: 'agents/a1/drain',
-    attempt: 1,
-    token: 1,
-    signal: new AbortController().signal,
-    log: () => {},
-  }
+  const stepContext = stepContextOf({ part: 'agents/a1/drain' })
   const agent = { node: 'a1', id: '68f22737-S0' }
   const [draining, activating] = [
     { type: 'drain-agent', ...agent, grace: null } as const,

@@ -6,7 +6,6 @@ import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { startNodeStep } from '../../../../src/clients/ssh/node-step.ts'
 import { createJournal } from '../../../../src/engine/journal-file.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import { getRunFolder, getRunsFolder } from '../../../../src/engine/runs.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
 import { getClusterStatus } from '../../../../src/health/status/dcos-status.ts'
@@ -21,6 +20,7 @@ import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { everyPart } from '../../../security/every-part.ts'
 import { asCommand } from '../../../utils/as-command.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -149,14 +149,7 @@ describe('the check names the host and both ids', () => {
 
 describe('agent forget', () => {
   const accepted = { accept: ['agent-may-return'], reason: 'scrapped in October' }
-  const stepContext: StepContext = {
-    run: 'r',
-    part: 'forget/mark-gone',
-    attempt: 1,
-    token: 1,
-    signal: new AbortController().signal,
-    log: () => {},
-  }
+  const stepContext = stepContextOf({ part: 'forget/mark-gone' })
   function actionOf({ stages }: DcosPlan) {
     const parts = stages.flatMap(stage => stage.parts)
     const step = parts.find(part => part.kind === 'step')

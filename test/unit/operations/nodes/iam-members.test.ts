@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { explainByDeadIamMembers } from '../../../../src/cluster/discovery/components/iam-members.ts'
 import { getHealthChecksForClusterKind } from '../../../../src/health/checks/index.ts'
 import { retireIamMemberHandler } from '../../../../src/operations/nodes/reinstall/retire-iam-member.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { healthy, observed } from '../../health/seen-cluster.ts'
 
@@ -63,14 +64,7 @@ describe('the step', () => {
       return { exit: 0, stdout: '', stderr: '' }
     })
     const { signal } = new AbortController()
-    const stepContext = {
-      run: 'r',
-      part: 'iam/retire',
-      attempt: 1,
-      token: 1,
-      signal,
-      log: (text: string) => warnings.push(text),
-    }
+    const stepContext = stepContextOf({ part: 'iam/retire', signal, log: (text: string) => warnings.push(text) })
     const perform = () =>
       retireIamMemberHandler.perform({ type: 'retire-iam-member', node: 'm2', address }, fake.ctx, stepContext)
     return { fake, commands, warnings, perform }

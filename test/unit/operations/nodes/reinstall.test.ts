@@ -18,6 +18,7 @@ import { buildRunReport } from '../../../../src/runs/reports/format-run.ts'
 import { holdToExpectedPlan } from '../../../../src/runs/saved-plan.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext, type Size } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
@@ -198,14 +199,7 @@ describe('the step', () => {
     resolvers: [],
   }
   const action = { type: 'install-node', node: 'm2', address: '127.0.0.12', role: 'master', ...script } as const
-  const context = {
-    run: 'r',
-    part: 'install/node',
-    attempt: 1,
-    token: 7,
-    signal: new AbortController().signal,
-    log() {},
-  }
+  const context = stepContextOf({ part: 'install/node', token: 7 })
 
   test('is done only after its own script, whatever version the node had', async () => {
     const { ctx } = cluster()

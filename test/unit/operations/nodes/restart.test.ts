@@ -10,7 +10,7 @@ import { restartNodeHandler } from '../../../../src/operations/nodes/restart-nod
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { listChecks } from '../../../../src/plan/types.ts'
 import { withConsent } from '../../../utils/consent.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -114,15 +114,8 @@ describe('is refused', () => {
 
 describe('the step', () => {
   const action = { type: 'restart-node', node: 'm1', role: 'master' } as const
-  const stepContext = (more: Partial<StepContext> = {}): StepContext => ({
-    run: 'r1',
-    part: 'masters/m1/restart',
-    attempt: 1,
-    token: 7,
-    signal: new AbortController().signal,
-    log: () => {},
-    ...more,
-  })
+  const stepContext = (more: Partial<StepContext> = {}): StepContext =>
+    stepContextOf({ run: 'r1', part: 'masters/m1/restart', token: 7, ...more })
 
   test('restarts the node once, and a resume sees that', async () => {
     const { ctx, node } = fakeContext()

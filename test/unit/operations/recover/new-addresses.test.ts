@@ -18,7 +18,7 @@ import { writeMasterListHandler } from '../../../../src/operations/recover/maste
 import { assessAddressChange } from '../../../../src/operations/recover/new-addresses.ts'
 import { findAddressesOnAgents, findFormerAddresses } from '../../../../src/operations/recover/old-masters.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { manifestOf } from '../../health/seen-cluster.ts'
@@ -266,7 +266,7 @@ test("an agent's list is written into its package, and the old one is kept", asy
   const ctx = contextWithShell(argument => (argument.startsWith('/opt/') ? join(folder, 'link') : argument))
 
   for (const _ of [1, 2])
-    await writeMasterListHandler.perform({ type: 'write-master-list', node: 'a1', address: '' }, ctx, {} as never)
+    await writeMasterListHandler.perform({ type: 'write-master-list', node: 'a1', address: '' }, ctx, stepContextOf())
 
   expect(JSON.parse(readFileSync(join(folder, 'in-package'), 'utf8'))).toEqual(current)
   expect(readFileSync(join(folder, 'in-package.~1~'), 'utf8')).toBe('old')

@@ -7,6 +7,7 @@ import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../src/store/manifest.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { contentOf } from '../../store/content-of.ts'
@@ -44,5 +45,5 @@ export async function backupWith(
 
 export function contextOf(signal = new AbortController().signal): StepContext & { readonly said: string[] } {
   const said: string[] = []
-  return { run: 'r', part: 'apps/a', attempt: 1, token: 1, signal, said, log: text => said.push(String(text)) }
+  return { ...stepContextOf({ part: 'apps/a', signal, log: text => said.push(String(text)) }), said }
 }

@@ -65,6 +65,7 @@ function setUp(copies: readonly string[] = ['offsite']) {
     interruption: { stop: signal, detach: signal },
     stepEnded: () => {},
     emit: () => {},
+    lookingAt() {},
     rendererFailed: () => {},
   }
   const state = () => replayRunEvents(disk) ?? expect.unreachable()

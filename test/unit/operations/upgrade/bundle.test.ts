@@ -16,6 +16,7 @@ import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { replanAndCompare } from '../../../../src/runs/saved-plan.ts'
 import { asCommand } from '../../../utils/as-command.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { noteTexts } from '../../../utils/plan-notes.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
@@ -23,14 +24,7 @@ import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.
 const planUpgradePrepare = asCommand(planUpgradePrepareAlone)
 
 const needs = unless(notInstalled(['bash', 'xz', 'flock', 'timeout', 'sha256sum']))
-const context = {
-  run: 'run-1',
-  part: 'bundle/generate',
-  attempt: 1,
-  token: 7,
-  signal: new AbortController().signal,
-  log() {},
-}
+const context = stepContextOf({ run: 'run-1', part: 'bundle/generate', token: 7 })
 const old = entryFiles.map(() => 'old')
 
 const planned = ({ ctx, installer }: FakeBootstrap, flags: Partial<UpgradePrepareFlags> = {}) =>

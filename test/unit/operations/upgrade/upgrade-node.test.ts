@@ -10,6 +10,7 @@ import type { StepContext, StepProbeResult } from '../../../../src/engine/ports.
 import { upgradeNodeHandler } from '../../../../src/operations/upgrade/upgrade-node.ts'
 import type { NodeRole } from '../../../../src/plan/actions/node.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -34,14 +35,14 @@ function setUp(prepare: (node: FakeNode) => void = () => {}) {
   const node = fake.node('m1')
   prepare(node)
   const said: string[] = []
-  const stepContext = (attempt = 1): StepContext => ({
-    run: '2026-11-20T020000Z-7f3a',
-    part: 'masters/m1/upgrade',
-    attempt,
-    token: 7,
-    signal: new AbortController().signal,
-    log: text => said.push(String(text)),
-  })
+  const stepContext = (attempt = 1): StepContext =>
+    stepContextOf({
+      run: '2026-11-20T020000Z-7f3a',
+      part: 'masters/m1/upgrade',
+      attempt,
+      token: 7,
+      log: text => said.push(String(text)),
+    })
   return {
     fake,
     context: stepContext,
@@ -263,12 +264,8 @@ describe('what the node is sent', () => {
     const fake = fakeContext()
     const node = fake.node(name)
     node.steps.becomes = { exit: 0, output: '', effect: upgraded }
-    const context = { run: '2026-11-20T020000Z-7f3a', part: `nodes/${name}/upgrade`, attempt: 1, token: 7 }
-    await upgradeNodeHandler.perform(action(name, role), fake.ctx, {
-      ...context,
-      signal: new AbortController().signal,
-      log: () => {},
-    })
+    const context = stepContextOf({ run: '2026-11-20T020000Z-7f3a', part: `nodes/${name}/upgrade`, token: 7 })
+    await upgradeNodeHandler.perform(action(name, role), fake.ctx, context)
     return node.steps.script
   }
 

@@ -4,6 +4,7 @@ import { findErrorSuggestion } from '../../../../src/base/errors.ts'
 import { StepInDoubtError } from '../../../../src/engine/errors.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { upgradeNodeHandler } from '../../../../src/operations/upgrade/upgrade-node.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const action = {
@@ -13,14 +14,8 @@ const action = {
   script: { url: 'http://127.0.0.1/script', sha256: '0'.repeat(64), from: '2.1.1', to: '2.2.1' },
 } as const
 
-const stepContext = (attempt: number): StepContext => ({
-  run: 'r1',
-  part: 'agents/a1/upgrade',
-  attempt,
-  token: 7,
-  signal: new AbortController().signal,
-  log: () => {},
-})
+const stepContext = (attempt: number): StepContext =>
+  stepContextOf({ run: 'r1', part: 'agents/a1/upgrade', attempt, token: 7 })
 
 describe('a node that falls silent', () => {
   test('whether its script was begun is in doubt, not a failed try', async () => {

@@ -10,6 +10,7 @@ import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
 import { mesosAgentMembershipProvider } from '../../../../src/runs/rollout/compare-agents.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout/strategy.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { laneOverviewOf } from '../../../utils/contexts.ts'
 import { markGone } from '../../../utils/fake-node.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -68,7 +69,7 @@ test('an unreachable agent that is not in the plan counts as down, unless the ru
   const next = (isVerified: boolean) =>
     Promise.all(
       agents.map(part =>
-        chooseNextNode(part, { candidates: ['a1'], underWay: [], hasVerified: () => isVerified }, fake.ctx),
+        chooseNextNode(part, laneOverviewOf({ candidates: ['a1'], hasVerified: () => isVerified }), fake.ctx),
       ),
     )
 

@@ -5,7 +5,7 @@ import type { NextLaneChoice } from '../../../../src/engine/ports.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
 import { gateChecks } from '../../../../src/runs/gates.ts'
 import { chooseNextNode } from '../../../../src/runs/rollout/choose-node.ts'
-import { gateContextOf } from '../../../utils/contexts.ts'
+import { gateContextOf, laneOverviewOf } from '../../../utils/contexts.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import fc from '../../../utils/fast-check.ts'
 
@@ -30,7 +30,7 @@ const next = (
       { order, atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience },
       (lanes.all ?? [...lanes.waiting, ...(lanes.underWay ?? [])]).map(node => ({ node, parts: [] })),
     ),
-    { candidates: lanes.waiting, underWay: lanes.underWay ?? [] },
+    laneOverviewOf({ candidates: lanes.waiting, underWay: lanes.underWay ?? [] }),
     fake.ctx,
   )
 

@@ -8,8 +8,8 @@ import {
   findUploadsOutsideIncompleteBackups,
 } from '../../../../src/backup/prune/discard-uploads.ts'
 import { removeBackupHandler, removeLeftoverHandler } from '../../../../src/backup/prune/remove-backup.ts'
-import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
+import { stepContextOf } from '../../../utils/contexts.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { listBackups } from '../list-backups.ts'
 
@@ -24,14 +24,7 @@ export type Work = 'take' | 'remove'
 export async function work(what: Work, store: Store, run: string, { large = false } = {}): Promise<void> {
   const fake = fakeContext({ store })
   const { ctx } = fake
-  const stepContext: StepContext = {
-    run,
-    part: 'backup/take',
-    attempt: 1,
-    token: 0,
-    signal: new AbortController().signal,
-    log: () => {},
-  }
+  const stepContext = stepContextOf({ run, part: 'backup/take', token: 0 })
   if (what === 'take') {
     const files = await filesOfMaster(large ? 5_300_000 : 1000)
     fake.node('m2').streams.push({ word: 'etc/mesosphere', next: () => Readable.from([files]) })
@@ -64,7 +57,7 @@ export async function work(what: Work, store: Store, run: string, { large = fals
 /** What killed work left in the folder of a backup, however young it is; also in that of a whole one. */
 export async function clear(store: Store, backup: string): Promise<void> {
   const { ctx } = fakeContext({ store })
-  const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
+  const context = stepContextOf({ run: 'x', part: 'x', token: 0 })
   const action = { type: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
   await removeLeftoverHandler.perform(action, ctx, context)
   const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(

@@ -13,6 +13,7 @@ import { planMarathonRestore } from '../../../../../src/operations/restore/plan-
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import type { JsonObject } from '../../../../lab/services/json.ts'
 import { accepting } from '../../../../utils/consent.ts'
+import { stepContextOf } from '../../../../utils/contexts.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { backupWith } from '../../restore/restore-backup.ts'
@@ -290,14 +291,7 @@ describe('apps rollback', () => {
     const action = { type: 'scale-app', kind: 'app', id: '/web-next', instances: 1, was: null, within: 9 } as const
     const { signal } = new AbortController()
 
-    await scaleAppHandler.perform(action, cluster.ctx, {
-      run: 'r',
-      part: 'one',
-      attempt: 1,
-      token: 1,
-      signal,
-      log() {},
-    })
+    await scaleAppHandler.perform(action, cluster.ctx, stepContextOf({ part: 'one', signal }))
 
     expect([cluster.count('/web-next'), cluster.app('/web-next').fewestHealthy]).toEqual([1, 1])
   })

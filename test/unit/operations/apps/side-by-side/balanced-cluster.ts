@@ -203,6 +203,7 @@ export class Machine<C extends Pick<BalancedCluster, 'ctx' | 'changed'> = Balanc
       interruption: { stop: never, detach: never },
       stepEnded: () => {},
       emit: () => {},
+      lookingAt() {},
       rendererFailed: error => {
         throw error
       },

@@ -3,6 +3,7 @@ import { expect, test, vi } from 'vitest'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
 import { withBatchClient } from '../../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import { reconfigHandler } from '../../../../../src/operations/members/membership/reconfig.ts'
+import { stepContextOf } from '../../../../utils/contexts.ts'
 import { server } from './quorum-model.ts'
 
 vi.mock('../../../../../src/cluster/discovery/zookeeper/zookeeper-batch-client.ts')
@@ -29,9 +30,7 @@ async function removeThird(lines: readonly string[]) {
   const [from, to] = [[1, 2, 3].map(id => server(id)), [1, 2].map(id => server(id))]
   const action = { type: 'reconfig', nodes: from.map(({ name }) => name), from, to } as const
 
-  const error = await reconfigHandler
-    .perform(action, {} as never, { signal: new AbortController().signal } as never)
-    .then(() => undefined, String)
+  const error = await reconfigHandler.perform(action, {} as never, stepContextOf()).then(() => undefined, String)
   return { config, error }
 }
 

@@ -29,7 +29,7 @@ import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../../src/store/manifest.ts'
-import { gateContextOf } from '../../../../utils/contexts.ts'
+import { gateContextOf, stepContextOf } from '../../../../utils/contexts.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { noteTexts } from '../../../../utils/plan-notes.ts'
@@ -147,14 +147,7 @@ describe(name, unless(why), () => {
       if (part.kind === 'step' && part.action.type === 'restore-subtree') return part.action
     throw new Error('the plan restores no subtree')
   }
-  const context = (token = 1) => ({
-    run: 'run-1',
-    part: 'subtree/restore',
-    attempt: 1,
-    token,
-    signal: new AbortController().signal,
-    log: () => {},
-  })
+  const context = (token = 1) => stepContextOf({ run: 'run-1', part: 'subtree/restore', token })
   const look = (subtree: SubtreeRestore) =>
     actionHandlers['restore-subtree'].probe({ type: 'restore-subtree', ...subtree }, ctx, context())
   const perform = (subtree: SubtreeRestore, token?: number) =>

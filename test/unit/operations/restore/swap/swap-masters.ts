@@ -15,6 +15,7 @@ import {
   getSwapDataFolder,
   getSwapStateFolder,
 } from '../../../../../src/operations/restore/swap/swap-targets.ts'
+import { stepContextOf } from '../../../../utils/contexts.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 
@@ -88,15 +89,8 @@ export function swapMasters(): SwapMasters {
 }
 
 /** Of the driver with this token. */
-export const contextOf = (token: number, more: Partial<StepContext> = {}): StepContext => ({
-  run,
-  part: 'swap/data',
-  attempt: 1,
-  token,
-  signal: new AbortController().signal,
-  log: () => undefined,
-  ...more,
-})
+export const contextOf = (token: number, more: Partial<StepContext> = {}): StepContext =>
+  stepContextOf({ run, part: 'swap/data', token, log: () => undefined, ...more })
 
 function layOut(master: string): void {
   const beside = join(master, getSwapDataFolder('replicated-log', run))
