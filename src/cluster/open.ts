@@ -20,12 +20,10 @@ export async function withClusterFromFile<T>(
   useCluster: (ctx: ClusterContext) => Promise<T>,
   processEnv = process.env,
 ): Promise<T> {
-  const ctx = createClusterContext(clusterFile, processEnv)
+  await using ctx = createClusterContext(clusterFile, processEnv)
   try {
     return await useCluster(ctx)
   } catch (error) {
     throw addLockSuggestions(await explainOutageByActiveRun(ctx, error), clusterFile.cluster)
-  } finally {
-    await ctx.close()
   }
 }

@@ -6,7 +6,7 @@ import { createGroupCommitJournal } from './group-commit.ts'
 import { DamagedJournalError, decodeJournal, encodeJournalRecord, type JournalRecord } from './journal.ts'
 import type { Clock, Journal } from './ports.ts'
 
-export interface JournalFile extends Journal {
+export interface JournalFile extends Journal, AsyncDisposable {
   readonly path: string
   readonly records: readonly JournalRecord[]
   close(): Promise<void>
@@ -89,7 +89,8 @@ function journalFile(
   clock: Pick<Clock, 'now'>,
 ): JournalFile {
   const { append } = createGroupCommitJournal(fileHandle, existingRecords.at(-1)?.seq ?? 0, clock)
-  return { path: journalPath, records: existingRecords, append, close: () => fileHandle.close() }
+  const close = () => fileHandle.close()
+  return { path: journalPath, records: existingRecords, append, close, [Symbol.asyncDispose]: close }
 }
 
 /** Syncs the folders that were just created, and the one above them. */
@@ -102,10 +103,6 @@ async function syncFolders(runFolder: string, firstCreatedFolder: string | undef
 }
 
 async function syncFile(fileOrFolderPath: string): Promise<void> {
-  const handle = await open(fileOrFolderPath, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
+  await using handle = await open(fileOrFolderPath, 'r')
+  await handle.sync()
 }

@@ -49,17 +49,13 @@ export async function journalOperatorDecision(
   buildDecisionEvent: (runState: RunState, userAtHost: string) => RunEvent,
 ): Promise<RunEvent> {
   assertPaused(runName, earlierRunState)
-  const journal = await openJournal(folder, systemClock)
-  try {
-    // Use the journal as it is now: the run may have continued since we read it.
-    const currentRunState = replayRunEvents(journal.records.map(({ event }) => event)) ?? earlierRunState
-    assertPaused(runName, currentRunState)
-    const decisionEvent = buildDecisionEvent(currentRunState, formatUserAtHost())
-    await journal.append([decisionEvent])
-    return decisionEvent
-  } finally {
-    await journal.close()
-  }
+  await using journal = await openJournal(folder, systemClock)
+  // Use the journal as it is now: the run may have continued since we read it.
+  const currentRunState = replayRunEvents(journal.records.map(({ event }) => event)) ?? earlierRunState
+  assertPaused(runName, currentRunState)
+  const decisionEvent = buildDecisionEvent(currentRunState, formatUserAtHost())
+  await journal.append([decisionEvent])
+  return decisionEvent
 }
 
 function assertPaused(runName: string, { status }: RunState): void {

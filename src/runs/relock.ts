@@ -39,10 +39,13 @@ export async function relock(ctx: ClusterContext, request: RelockRequest): Promi
 }
 
 /** Releases the lock, and closes its session even if that fails. */
-export const releaseAndClose = (
+export async function releaseAndClose(
   { lock, session }: LockWithZookeeperSession,
   runStatus: 'ended' | 'waits',
-): Promise<void> => lock.release(runStatus).finally(() => session?.close())
+): Promise<void> {
+  await using _session = session
+  await lock.release(runStatus)
+}
 
 /**
  * Releases the lock of a run that was killed before it changed anything.

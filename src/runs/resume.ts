@@ -113,7 +113,8 @@ async function continueRun(
   const outcome = getFinalOutcome(state)
   if (outcome) {
     // The run ended, but its process died before it released the lock.
-    await letGo('ended').finally(() => journal.close())
+    await using _journal = journal
+    await letGo('ended')
     return { run, outcome, state, onlyReleased: true }
   }
   let stoppedNodes: readonly StoppedNode[] = []
@@ -197,8 +198,8 @@ export async function markJournalAbandoned(
 ): Promise<boolean> {
   const lastProcess = drivers.at(-1)
   if (status.is === 'running' && lastProcess?.host === whoami().host && isSameProcessAlive(lastProcess)) return false
-  const journal = await openJournal(runFolder, systemClock)
-  await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }]).finally(() => journal.close())
+  await using journal = await openJournal(runFolder, systemClock)
+  await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }])
   return true
 }
 

@@ -77,16 +77,13 @@ export async function runTrialRestore(
     const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replayedBackup.zxid })
     if (rebuildResult.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
+    using expectedTree = rebuildResult.state
     const socket = await server.dial()
     const needsLogin = server.isShared && !/^3\.[45]\./.test(serverVersion)
     const znodeComparison = await compareScratchZookeeperWithBackup(
       needsLogin ? withSaslLogin(socket, scratchLogin) : socket,
-      {
-        expectedTree: rebuildResult.state,
-        zxid: servedZxid,
-        progress: onProgress,
-      },
-    ).finally(() => rebuildResult.state.close())
+      { expectedTree, zxid: servedZxid, progress: onProgress },
+    )
     return { ...znodeComparison, place: trialHost.label, version: serverVersion, zxid: servedZxid }
   } finally {
     await server.stop()

@@ -31,12 +31,8 @@ export async function writeFileAtomically(path: string, content: string | Uint8A
 
 /** Makes renames and removals in this folder durable. */
 export async function fsyncFolder(folder: string): Promise<void> {
-  const folderHandle = await open(folder, 'r')
-  try {
-    await fsyncFolderHandle(folderHandle)
-  } finally {
-    await folderHandle.close()
-  }
+  await using folderHandle = await open(folder, 'r')
+  await fsyncFolderHandle(folderHandle)
 }
 
 /**

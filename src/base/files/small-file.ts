@@ -28,6 +28,7 @@ export async function readSmallFileBytes(path: string, maxBytes: number): Promis
   try {
     return await readWithSizeLimit(fileHandle, maxBytes)
   } finally {
+    // Not `using`: callers look at the fields of a system error, which a SuppressedError lacks.
     await fileHandle.close()
   }
 }

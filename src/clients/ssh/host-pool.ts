@@ -46,7 +46,7 @@ export const defaultLoginTimeoutAndKeepalive: LoginTimeoutAndKeepalive = {
 }
 
 /** Creates a pool that connects to each node on first use. */
-export function createHostPool(options: HostPoolOptions): HostPool {
+export function createHostPool(options: HostPoolOptions): HostPool & AsyncDisposable {
   return new SharedHosts(options)
 }
 
@@ -106,6 +106,10 @@ class SharedHosts implements HostPool {
     clearInterval(this.#idleCloseTimer)
     await Promise.allSettled([...this.#hostByKey.values(), ...this.#jumpConnectionByRoute.values()])
     for (const connection of this.#connections) connection.close()
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
   }
 
   async #reach(node: NodeSshAddress, rootScriptCount: number): Promise<PooledHost> {

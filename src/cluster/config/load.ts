@@ -194,19 +194,15 @@ const maxBytes = 16 * 1024 * 1024
 async function readIfExists({ path, isFound }: ConfigLocation, userIds: CurrentUser): Promise<DecodedText | undefined> {
   try {
     // Without O_NONBLOCK, opening somebody's named pipe would wait until they write to it.
-    const fileHandle = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
-    try {
-      const fileStats = await fileHandle.stat()
-      const symlinkStats = isFound ? await lstat(path) : fileStats
-      const whyUntrusted = isFound
-        ? (findWhyAutoFoundConfigIsUntrusted(fileStats, userIds) ??
-          (hasTrustedOwner(symlinkStats, userIds) ? undefined : 'it is a link made by somebody else'))
-        : findWhyNamedConfigIsUntrusted(fileStats)
-      if (whyUntrusted !== undefined) throw unsafeFileError(path, whyUntrusted, isFound, (fileStats.mode & 0o022) !== 0)
-      return decodeText(await readWithSizeLimit(fileHandle, maxBytes))
-    } finally {
-      await fileHandle.close()
-    }
+    await using fileHandle = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
+    const fileStats = await fileHandle.stat()
+    const symlinkStats = isFound ? await lstat(path) : fileStats
+    const whyUntrusted = isFound
+      ? (findWhyAutoFoundConfigIsUntrusted(fileStats, userIds) ??
+        (hasTrustedOwner(symlinkStats, userIds) ? undefined : 'it is a link made by somebody else'))
+      : findWhyNamedConfigIsUntrusted(fileStats)
+    if (whyUntrusted !== undefined) throw unsafeFileError(path, whyUntrusted, isFound, (fileStats.mode & 0o022) !== 0)
+    return decodeText(await readWithSizeLimit(fileHandle, maxBytes))
   } catch (error) {
     if (error instanceof DcosctlError) throw error
     if (hasErrorCode(error, 'ENOENT')) return undefined

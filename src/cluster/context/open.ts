@@ -20,7 +20,10 @@ import { getClusterKindAdapter } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
-export function createClusterContext(clusterFile: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {
+export function createClusterContext(
+  clusterFile: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): ClusterContext & AsyncDisposable {
   const byName = new Map<NodeName, ClusterNode>()
   const poolsByNode = new Map<NodeName, HostPool>()
   const statusAtLogin = new Map<NodeName, NodeStatusAtLogin>()
@@ -108,6 +111,9 @@ export function createClusterContext(clusterFile: ClusterFile, environment: Node
     async close() {
       await this.hosts.close()
     },
+    [Symbol.asyncDispose]() {
+      return this.close()
+    },
   }
 }
 
@@ -145,7 +151,7 @@ export function openOtherHost(
   sshAddress: NodeSshAddress,
   environment: NodeJS.ProcessEnv,
   logins?: LoginHistory,
-): HostPool {
+): HostPool & AsyncDisposable {
   return createHostPool({
     nodes: [sshAddress],
     ...getLoginOptions(file, environment),

@@ -1,6 +1,6 @@
 // Turns errors of lower layers into errors for the operator; others are internal errors.
 
-import { DcosctlError, errorMessage, nothingChanged, OperationError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, nothingChanged, OperationError, unwrapSuppressed } from '../../base/errors.ts'
 import { capitalize } from '../../base/text/one-line.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
@@ -25,7 +25,8 @@ const isFileError = (error: Error): error is Error & { readonly code: string; re
 const runCheckSuggestion = suggest`find out what is wrong:  dcosctl check`
 
 export function toUserFacingError(thrownValue: unknown): Error {
-  const error = thrownValue instanceof Error ? thrownValue : new Error(String(thrownValue))
+  const unwrapped = unwrapSuppressed(thrownValue)
+  const error = unwrapped instanceof Error ? unwrapped : new Error(String(unwrapped))
   const buildRefusal = (refusalMessage: string, ...suggestions: readonly Suggestion[]) =>
     new DcosctlError('REFUSED', { what: refusalMessage, state: nothingChanged, next: suggestions, cause: error })
   if (error instanceof NodeError && error.next.length === 0) {

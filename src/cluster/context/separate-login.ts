@@ -15,14 +15,10 @@ export async function withSeparateSshConnection<T>(
   nodeName: NodeName,
   useHost: (host: Host) => Promise<T>,
 ): Promise<T> {
-  const separateClusterContext = createClusterContext(ctx.file, process.env)
+  await using separateClusterContext = createClusterContext(ctx.file, process.env)
   const clusterNode = ctx.nodes.get(nodeName)
   if (clusterNode?.role === 'agent') separateClusterContext.addAgents([clusterNode])
-  try {
-    return await useHost(await separateClusterContext.hosts.host(nodeName))
-  } finally {
-    await separateClusterContext.close()
-  }
+  return await useHost(await separateClusterContext.hosts.host(nodeName))
 }
 
 /** Runs `work` on a host that the operator has named. A master is identified as always, any other by its host key. */
@@ -32,14 +28,16 @@ export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (h
   if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
   const hostAddress = Object.keys(file.nodes).find(nodeAddress => file.nodes[nodeAddress]?.name === name) ?? name
   const { host = hostAddress, port, user, jump } = file.nodes[hostAddress] ?? {}
-  const hostPool = openOtherHost(file, { name, address: hostAddress, host, port, user, jumpHosts: jump }, process.env)
+  await using hostPool = openOtherHost(
+    file,
+    { name, address: hostAddress, host, port, user, jumpHosts: jump },
+    process.env,
+  )
   try {
     return await work(await hostPool.host(name))
   } catch (error) {
     if (!(error instanceof HostKeyChangedError) || !error.offered) throw error
     // `node trust`, which the error suggests, knows only the cluster's nodes.
     throw refusedError(error.message, ...suggestRemovingHostKey(name, error.offered))
-  } finally {
-    await hostPool.close()
   }
 }

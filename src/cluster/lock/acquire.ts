@@ -222,18 +222,17 @@ export async function takeReadLockOnMasterDisks(
  */
 export async function releaseLockOfLostRun(ctx: ClusterContext, runId: string): Promise<void> {
   const wasDiskLockReleased = await releaseDiskLockOfLostRun(ctx, runId)
-  const session = await openLockSession(ctx, undefined).catch(error => {
+  await using session = await openLockSession(ctx, undefined).catch(error => {
     if (!wasDiskLockReleased) throw error
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
+    return undefined
   })
+  if (!session) return
   try {
-    if (!session) return
     await waitForSessionOfDeadProcess(ctx, session, runId)
     await (await adoptZookeeperLock(buildLockOptions(session, runId))).release()
   } catch (error) {
     if (!(wasDiskLockReleased && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
-  } finally {
-    await session?.close()
   }
 }
 

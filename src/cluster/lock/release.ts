@@ -17,7 +17,7 @@ export const releaseLockWithNewSession = (ctx: ClusterContext, runId: string): P
 
 /** Returns false while ZooKeeper is down, or while the run's lost session has not expired yet. */
 async function tryToRelease(ctx: ClusterContext, runId: string): Promise<boolean> {
-  const session = await ignoreMissing(openLockSession(ctx, undefined), isZookeeperDownError)
+  await using session = await ignoreMissing(openLockSession(ctx, undefined), isZookeeperDownError)
   if (!session) return false
   try {
     await (await adoptZookeeperLock(buildLockOptions(session, runId))).release()
@@ -28,8 +28,6 @@ async function tryToRelease(ctx: ClusterContext, runId: string): Promise<boolean
     if (isZookeeperDownError(error) || error instanceof LockLostError || error instanceof LockUnconfirmedError)
       return false
     throw error
-  } finally {
-    await session.close()
   }
 }
 

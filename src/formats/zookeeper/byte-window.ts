@@ -71,7 +71,10 @@ export class BufferedStreamReader {
     return this.#checksum
   }
 
-  /** Closes the underlying file or socket. */
+  /**
+   * Closes the underlying file or socket. Call it in `finally`, not through `using`: an archive verifies its digest at
+   * this point, and callers must get that error with its own class.
+   */
   async close(): Promise<void> {
     await this.#sourceChunks.return?.()
   }

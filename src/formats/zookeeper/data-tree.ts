@@ -82,6 +82,10 @@ export class DataTree {
     this.#dataFiles.close?.()
   }
 
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
   /** The number of znodes in the snapshot. */
   get places(): number {
     return this.#baseSnapshot.znodes

@@ -21,6 +21,7 @@ export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> 
       yield readBuffer.subarray(0, bytesRead)
     }
   } finally {
+    // Not `using`: callers look at the fields of a system error, which a SuppressedError lacks.
     await fileHandle.close()
   }
 }

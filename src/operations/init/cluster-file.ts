@@ -69,15 +69,13 @@ export async function writeClusterFile(
  */
 export async function writeNewPrivateFile(path: string, fileContent: string): Promise<void> {
   try {
-    const fileHandle = await open(path, 'wx', 0o600)
+    await using fileHandle = await open(path, 'wx', 0o600)
     try {
       await fileHandle.writeFile(fileContent)
       await fileHandle.sync()
     } catch (error) {
       await rm(path, { force: true })
       throw error
-    } finally {
-      await fileHandle.close()
     }
   } catch (error) {
     throw usageError(`${path} can't be written: ${errorMessage(error)}.`)

@@ -68,8 +68,8 @@ export async function queryServersOfConnectionString(
     zookeeper: zkSecurity,
     ...viaSettings,
   })
-  const ctx = createClusterContext(clusterFile, process.env)
-  return queryServers(ctx, parsedConnection, mayLackChroot).finally(() => ctx.close())
+  await using ctx = createClusterContext(clusterFile, process.env)
+  return await queryServers(ctx, parsedConnection, mayLackChroot)
 }
 
 async function queryServers(

@@ -73,38 +73,34 @@ export async function discoverClusterFromHost(
   options: DiscoveryOptions,
   log: (message: string) => void,
 ): Promise<DiscoveredCluster | DiscoveredEnsemble | DiscoveredPorts> {
-  const hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
-  try {
-    log(`Asking ${options.master} …`)
-    const firstSshHost = await hostPool.reachFirst().catch(async (error: unknown) => {
-      const isHere = options.expectedKind === 'zookeeper' && isLoopbackHost(options.master) && !options.jump
-      const found = isHere && (await discoverOnThisMachine(options))
-      if (isHere) log(found ? 'Going on without SSH.' : 'No ZooKeeper server runs on this machine.')
-      return found || Promise.reject(error)
-    })
-    if ('via' in firstSshHost) return firstSshHost
-    const { runAs, sudoNote } = await chooseRunAs(firstSshHost)
-    const { roles } = parseNodeStatus(
-      (await firstSshHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
-    )
-    const isEnsemble =
-      options.expectedKind === 'zookeeper'
-        ? !roles.includes('master')
-        : roles.length === 0 && hasServers(await listZookeeperProcesses(firstSshHost, runAs))
-    const found = isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : undefined
-    // The way through the client ports needs no sudo.
-    if (
-      sudoNote &&
-      !(await found?.then(
-        ensemble => 'via' in ensemble,
-        () => false,
-      ))
-    )
-      log(sudoNote)
-    return await (found ?? discoverDcos(hostPool, runAs, log))
-  } finally {
-    await hostPool.close()
-  }
+  await using hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
+  log(`Asking ${options.master} …`)
+  const firstSshHost = await hostPool.reachFirst().catch(async (error: unknown) => {
+    const isHere = options.expectedKind === 'zookeeper' && isLoopbackHost(options.master) && !options.jump
+    const found = isHere && (await discoverOnThisMachine(options))
+    if (isHere) log(found ? 'Going on without SSH.' : 'No ZooKeeper server runs on this machine.')
+    return found || Promise.reject(error)
+  })
+  if ('via' in firstSshHost) return firstSshHost
+  const { runAs, sudoNote } = await chooseRunAs(firstSshHost)
+  const { roles } = parseNodeStatus(
+    (await firstSshHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
+  )
+  const isEnsemble =
+    options.expectedKind === 'zookeeper'
+      ? !roles.includes('master')
+      : roles.length === 0 && hasServers(await listZookeeperProcesses(firstSshHost, runAs))
+  const found = isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : undefined
+  // The way through the client ports needs no sudo.
+  if (
+    sudoNote &&
+    !(await found?.then(
+      ensemble => 'via' in ensemble,
+      () => false,
+    ))
+  )
+    log(sudoNote)
+  return await (found ?? discoverDcos(hostPool, runAs, log))
 }
 
 async function discoverDcos(

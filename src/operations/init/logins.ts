@@ -55,6 +55,10 @@ export class DiscoverySshHostPool implements HostPool {
     await Promise.all(this.#pools.map(pool => pool.close()))
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   /**
    * Logs in to the first node.
    * @param nodeAddress the address that its services listen on, once that is known

@@ -110,7 +110,7 @@ export async function listAnsweringMasters(
     const hostNetwork = parseHostNetwork(prober, await runAsRootOnNode(ctx, prober, probePortsScript, runOptions))
     return targets.flatMap(hostAndPort => (hostNetwork.getOutcome(hostAndPort) === 'open' ? [hostAndPort.host] : []))
   }
-  const oldMastersContext = createClusterContext(
+  await using oldMastersContext = createClusterContext(
     { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
     process.env,
   )
@@ -120,10 +120,6 @@ export async function listAnsweringMasters(
       () => [formerAddress],
       () => [],
     )
-  try {
-    const liveAddresses = (await Promise.all([...listMasterNames(ctx).map(probeOn), ...addresses.map(tryLogIn)])).flat()
-    return addresses.filter(address => liveAddresses.includes(address))
-  } finally {
-    await oldMastersContext.close()
-  }
+  const liveAddresses = (await Promise.all([...listMasterNames(ctx).map(probeOn), ...addresses.map(tryLogIn)])).flat()
+  return addresses.filter(address => liveAddresses.includes(address))
 }

@@ -76,7 +76,7 @@ export async function backUp(
   const busyPolicy = parseBusyPolicy(flags)
   const delay = pauseUntilSignal(getStartDelaySeconds(flags, file.cluster.id) * 1000)
   const stopReason = await trackWait({ subject: 'the delay of', target: '--start-within' }, delay)
-  const notifier = await openBackupNotifier(notifyOptions)
+  using notifier = await openBackupNotifier(notifyOptions)
   try {
     if (stopReason)
       throw new DcosctlError('INTERRUPTED', {
@@ -96,8 +96,6 @@ export async function backUp(
     return { ...backupOutcome, error, updateMetrics: notifier.updateMetrics }
   } catch (error) {
     throw await notifier.sendFailure(toUserFacingError(error))
-  } finally {
-    notifier.close()
   }
 }
 

@@ -19,6 +19,7 @@ test('without a terminal to ask on, no key is saved', async () => {
       throw new HostKeyUnknownError(name, offered, { what: 'The key of m1 is not known.' })
     },
     async close() {},
+    async [Symbol.asyncDispose]() {},
   })
   onTestFinished(() => pool.mockRestore())
   const logins = new DiscoverySshHostPool('m1', { user: 'core', identities: [], knownHosts: [] }, file, () => {})
@@ -41,6 +42,7 @@ test.each([
       throw new HostKeyUnknownError(name, offered, { what: `The key of ${name} is not known.` })
     },
     async close() {},
+    async [Symbol.asyncDispose]() {},
   })
   const question = vi.spyOn(prompt, 'promptUser').mockResolvedValue(answer)
   const { isTTY } = process.stdin

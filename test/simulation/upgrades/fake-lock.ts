@@ -23,7 +23,7 @@ async function askZookeeper(): Promise<void> {
 
 export async function openLockSession() {
   await askZookeeper()
-  return { close: async () => {}, detach: () => {} }
+  return { close: async () => {}, [Symbol.asyncDispose]: async () => {}, detach: () => {} }
 }
 
 export const lockForReading = async (): Promise<AcquiredLock> => ({

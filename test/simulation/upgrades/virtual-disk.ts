@@ -24,6 +24,7 @@ async function open(path: string, flags: string | number, mode?: number) {
     chmod: async (to: number) => fs.chmodSync(path, to),
     sync: () => sleep(syncMs),
     close: async () => {},
+    [Symbol.asyncDispose]: async () => {},
   }
 }
 

@@ -55,7 +55,11 @@ export async function compareScratchZookeeperWithBackup(
   { expectedTree, zxid, progress }: CompareOptions,
 ): Promise<ScratchServerComparison> {
   const zkEndpoint = { name: 'the scratch ZooKeeper', connect: async () => serverSocket }
-  const client = await openBatchClient({ endpoints: [zkEndpoint], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
+  await using client = await openBatchClient({
+    endpoints: [zkEndpoint],
+    timeoutMs: sessionMs,
+    auth: scratchSuperUserAuth,
+  })
   const firstDiffs: Difference[] = []
   const exclusionLabels = new Set<string>()
   let diffCount = 0
@@ -75,17 +79,13 @@ export async function compareScratchZookeeperWithBackup(
       return
     }
   }
-  try {
-    await readEachServedZnode(client, expectedTree, compareZnode)
-    // Opening our session must be the server's only new transaction. Any other, such as an expired session, would show
-    // up as a difference.
-    if (client.zxid !== zxid + 1n)
-      throw new OperationError(
-        `the scratch ZooKeeper went on by itself to ${formatHex(client.zxid)}, from ${formatHex(zxid)}`,
-      )
-  } finally {
-    await client.close()
-  }
+  await readEachServedZnode(client, expectedTree, compareZnode)
+  // Opening our session must be the server's only new transaction. Any other, such as an expired session, would show
+  // up as a difference.
+  if (client.zxid !== zxid + 1n)
+    throw new OperationError(
+      `the scratch ZooKeeper went on by itself to ${formatHex(client.zxid)}, from ${formatHex(zxid)}`,
+    )
   return { znodes: comparedCount, differences: firstDiffs, differing: diffCount, excluded: [...exclusionLabels].sort() }
 }
 

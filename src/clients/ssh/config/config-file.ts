@@ -26,7 +26,7 @@ const groupOrWorldWriteBits = 0o022
 
 /** A missing file and a folder are empty, as they are for ssh. @throws OperationError */
 export async function readSshConfigFile(configPath: string): Promise<SshConfigFile> {
-  const fileHandle = await ignoreMissing(open(configPath))
+  await using fileHandle = await ignoreMissing(open(configPath))
   if (!fileHandle) return { lines: [] }
   try {
     // Ask the open file, so that the owner is that of the text which is read.
@@ -37,8 +37,6 @@ export async function readSshConfigFile(configPath: string): Promise<SshConfigFi
     return { lines, untrusted: lines.length > 0 ? findWhyUntrusted(configPath, fileStats) : undefined }
   } catch (cause) {
     throw new OperationError(`${configPath} can't be read`, { cause })
-  } finally {
-    await fileHandle.close()
   }
 }
 

@@ -232,6 +232,10 @@ export class BatchClient {
     this.drop('closed here')
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   /** Closes the connection. Every unanswered request ends with `connectionLoss`. */
   drop(reasonText: string): void {
     if (this.why !== undefined) return

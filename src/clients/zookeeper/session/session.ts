@@ -173,6 +173,10 @@ export class ZookeeperSession {
     this.detach()
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   /**
    * Disconnects without ending the session. Its ephemeral znodes stay until it expires or is
    * resumed.

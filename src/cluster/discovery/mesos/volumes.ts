@@ -171,7 +171,9 @@ export async function readLiveSchedulerZnodes(
   if (znodes) return znodes
   for (const master of listMasterNames(ctx)) {
     const [tree] = (await compareMemberTrees(ctx, [master])).trees
-    if (tree) return readSchedulerZnodesOfTree(tree.dataTree).finally(() => tree.dataTree.close())
+    if (!tree) continue
+    using dataTree = tree.dataTree
+    return await readSchedulerZnodesOfTree(dataTree)
   }
   throw new OperationError("dcosctl may not read the schedulers' znodes, and can't read ZooKeeper's files")
 }

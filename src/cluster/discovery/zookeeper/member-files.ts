@@ -200,7 +200,10 @@ class CopyRaceError extends OperationError {}
 
 async function withTree<T>(files: ZookeeperDataFiles, zxid: bigint, use: (tree: DataTree) => Promise<T>): Promise<T> {
   const loaded = await loadTreeLikeServer(files, zxid)
-  if ('state' in loaded) return use(loaded.state).finally(() => loaded.state.close())
+  if ('state' in loaded) {
+    using tree = loaded.state
+    return await use(tree)
+  }
   files.close?.()
   throw new (loaded.isRace ? CopyRaceError : OperationError)(loaded.why)
 }

@@ -40,26 +40,26 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   if (!hostNameSchema.safeParse(host).success)
     throw usageError(`${host} is no host name or address. A new machine gets the SSH user and the ports of ${donor}.`)
   const { port, user, jump } = getEnsembleMember(ctx, donor)
-  const sshPool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jumpHosts: jump }, process.env)
-  try {
-    const machineHost = await sshPool.host(host)
-    const [{ addresses }, machineHostname, resolved] = await Promise.all([
-      listZookeeperProcesses(machineHost, 'login'),
-      readHostName(machineHost),
-      resolveOnMember(ctx, donor, host),
-    ])
-    const address = [resolved ?? '', ...addresses].find(ipAddress => isIPv4(ipAddress) && addresses.includes(ipAddress))
-    if (address === undefined) throw refusedError(`${host} has no IPv4 address, by which dcosctl knows a member.`)
-    const knownNode = [...ctx.nodes.values()].find(candidate => candidate.address === address)
-    return (
-      knownNode ?? {
-        address,
-        name: assignNodeNames([{ address, hostname: machineHostname }], [...ctx.nodes.keys()]).get(address) ?? address,
-      }
-    )
-  } finally {
-    await sshPool.close()
-  }
+  await using sshPool = openOtherHost(
+    ctx.file,
+    { name: host, address: host, host, port, user, jumpHosts: jump },
+    process.env,
+  )
+  const machineHost = await sshPool.host(host)
+  const [{ addresses }, machineHostname, resolved] = await Promise.all([
+    listZookeeperProcesses(machineHost, 'login'),
+    readHostName(machineHost),
+    resolveOnMember(ctx, donor, host),
+  ])
+  const address = [resolved ?? '', ...addresses].find(ipAddress => isIPv4(ipAddress) && addresses.includes(ipAddress))
+  if (address === undefined) throw refusedError(`${host} has no IPv4 address, by which dcosctl knows a member.`)
+  const knownNode = [...ctx.nodes.values()].find(candidate => candidate.address === address)
+  return (
+    knownNode ?? {
+      address,
+      name: assignNodeNames([{ address, hostname: machineHostname }], [...ctx.nodes.keys()]).get(address) ?? address,
+    }
+  )
 }
 
 export async function inspectMachine(

@@ -294,14 +294,15 @@ export class Sandbox {
     return this.#host.converse(scripts.relay, { ...relayOptions, purpose: 'connecting to a trial' })
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#leaseRenewalTimer)
     const runOptions = {
       runAs: 'root',
       variables: { dir: this.folder, unit: this.#systemdUnit },
       timeoutMs: 3 * timeoutMs,
     } as const
-    await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, runOptions)
+    // A trial that can't be removed ends by itself, since its lease is no longer renewed.
+    await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, runOptions).catch(() => {})
   }
 
   #run(purpose: string, script: string, moreVars: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {

@@ -31,8 +31,9 @@ export async function compareServedTreeWithFiles(
   try {
     const loaded = await loadTreeLikeServer(files, endOfAllLogs).catch(error => ({ why: errorMessage(error) }))
     if ('why' in loaded) throw new OperationError(loaded.why)
-    if (loaded.state.totals.znodes <= maxZnodesBesideOthers) makeRoom()
-    const difference = await compareServedTree(client, loaded.state).finally(() => loaded.state.close())
+    using tree = loaded.state
+    if (tree.totals.znodes <= maxZnodesBesideOthers) makeRoom()
+    const difference = await compareServedTree(client, tree)
     return difference && `serves another tree than its files hold: ${difference}`
   } finally {
     files.close?.()

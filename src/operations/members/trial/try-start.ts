@@ -82,7 +82,7 @@ async function tryOnce(
   if (inspection.skipReason !== undefined)
     return { kind: 'left-out', reason: inspection.skipReason, isExpected: inspection.isSkipExpected }
   const host = await ctx.hosts.host(trialOrder.node)
-  const sandbox = await Sandbox.create(host, signal)
+  await using sandbox = await Sandbox.create(host, signal)
   try {
     const probeFailure = await sandbox.probeRestrictions(inspection)
     if (probeFailure) {
@@ -104,9 +104,6 @@ async function tryOnce(
     if (!(error instanceof TrialFailedError)) throw error
     const reason = error.message + describeSizeLimits(inspection.start)
     return { kind: 'failed', reason, losesData: error instanceof OtherTreeError }
-  } finally {
-    // Otherwise it ends by itself.
-    await sandbox.close().catch(() => {})
   }
 }
 
@@ -121,19 +118,15 @@ export async function findIdAfterStart(
 ): Promise<string | undefined> {
   const inspection = await inspectHostForTrial(ctx, node)
   if (inspection.skipReason !== undefined || inspection.failure !== undefined) return undefined
-  const sandbox = await Sandbox.create(await ctx.hosts.host(node), signal)
-  try {
-    // With another id it may well fail. Whatever else fails, its real start shows that without harm.
-    await sandbox
-      .prepare(inspection, [])
-      .then(() => sandbox.start([inspection.clientPort], false))
-      .catch((error: unknown) => {
-        if (!(error instanceof TrialFailedError || error instanceof TrialLeftOutError)) throw error
-      })
-    return (await sandbox.look(inspection)).myid
-  } finally {
-    await sandbox.close().catch(() => {})
-  }
+  await using sandbox = await Sandbox.create(await ctx.hosts.host(node), signal)
+  // With another id it may well fail. Whatever else fails, its real start shows that without harm.
+  await sandbox
+    .prepare(inspection, [])
+    .then(() => sandbox.start([inspection.clientPort], false))
+    .catch((error: unknown) => {
+      if (!(error instanceof TrialFailedError || error instanceof TrialLeftOutError)) throw error
+    })
+  return (await sandbox.look(inspection)).myid
 }
 
 /** On a busy host, the trial has a small share of the processor, so it may take long to answer. */
@@ -230,16 +223,15 @@ export async function tryLoginAndTree(
     throw new TrialFailedError(`refuses the login that works now: ${errorMessage(error)}`)
   })
   if (typeof clientOrError === 'string') return [`its logins and its tree (${clientOrError})`]
+  await using client = clientOrError
   try {
     if (typeof filesOrError === 'string') return [`its tree (${filesOrError})`]
-    const difference = filesOrError && (await compareServedTreeWithFiles(clientOrError, filesOrError))
+    const difference = filesOrError && (await compareServedTreeWithFiles(client, filesOrError))
     if (difference) throw new OtherTreeError(difference)
     return []
   } catch (error) {
     if (error instanceof TrialFailedError || !(error instanceof OperationError)) throw error
     return [`its tree (${error.message})`]
-  } finally {
-    await clientOrError.close()
   }
 }
 

@@ -61,9 +61,10 @@ async function readLiveTrees(
     if (!(error instanceof ZookeeperRefusedError) || listMastersWithShell(ctx).length === 0) throw error
     const { trees: treesPerMemberGroup } = await readCurrentMemberZnodeTrees(ctx)
     if (treesPerMemberGroup.length === 0) throw error
-    return mapParallel(treesPerMemberGroup, 1, ({ dataTree }) =>
-      collectApplicationZnodes(dataTree).finally(() => dataTree.close()),
-    )
+    return mapParallel(treesPerMemberGroup, 1, async ({ dataTree }) => {
+      using tree = dataTree
+      return await collectApplicationZnodes(tree)
+    })
   }
 }
 

@@ -65,30 +65,26 @@ async function readRestoredEpoch(
  * data.
  */
 async function compareSample({ sample, masters }: RestoredDataServes, ctx: ClusterContext): Promise<CheckVerdict> {
-  const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
-  try {
-    const sampleVerdicts = await Promise.all(
-      sample.map(async ({ path, czxid }) => {
-        try {
-          const { stat } = await session.get(path)
-          return stat.czxid === BigInt(czxid) ? 'same' : 'another'
-        } catch (error) {
-          if (error instanceof NoNodeError) return 'gone'
-          if (error instanceof NoAuthError) return 'same' // The znode exists, but we may not read it.
-          throw error
-        }
-      }),
-    )
-    const countVerdicts = (wantedVerdict: string) => sampleVerdicts.filter(verdict => verdict === wantedVerdict).length
-    const isSampleOk = countVerdicts('another') === 0 && countVerdicts('gone') * 2 <= sample.length
-    const tally = `${countVerdicts('same')} of ${sample.length} sampled znodes match the backup, ${countVerdicts('gone')} deleted since`
-    const expected = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-    return {
-      passed: isSampleOk,
-      observed: isSampleOk ? tally : `${tally}, ${countVerdicts('another')} different`,
-      expected,
-    }
-  } finally {
-    await session.close()
+  await using session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
+  const sampleVerdicts = await Promise.all(
+    sample.map(async ({ path, czxid }) => {
+      try {
+        const { stat } = await session.get(path)
+        return stat.czxid === BigInt(czxid) ? 'same' : 'another'
+      } catch (error) {
+        if (error instanceof NoNodeError) return 'gone'
+        if (error instanceof NoAuthError) return 'same' // The znode exists, but we may not read it.
+        throw error
+      }
+    }),
+  )
+  const countVerdicts = (wantedVerdict: string) => sampleVerdicts.filter(verdict => verdict === wantedVerdict).length
+  const isSampleOk = countVerdicts('another') === 0 && countVerdicts('gone') * 2 <= sample.length
+  const tally = `${countVerdicts('same')} of ${sample.length} sampled znodes match the backup, ${countVerdicts('gone')} deleted since`
+  const expected = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
+  return {
+    passed: isSampleOk,
+    observed: isSampleOk ? tally : `${tally}, ${countVerdicts('another')} different`,
+    expected,
   }
 }

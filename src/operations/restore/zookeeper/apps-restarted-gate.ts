@@ -23,17 +23,13 @@ const maxOpenRequests = 256
  * instance (mesosphere/marathon TaskStatusUpdateProcessorImpl.scala).
  */
 export async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<string>> {
-  const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
+  await using session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   const unlessGone = <T>(request: Promise<T>) => ignoreMissing(request, error => error instanceof NoNodeError)
   const listChildren = async (parent: string) =>
     ((await unlessGone(session.children(parent))) ?? []).map(name => `${parent}/${name}`)
-  try {
-    const paths = await Promise.all((await listChildren('/marathon/state/instance')).map(listChildren))
-    const instances = await mapParallel(paths.flat(), maxOpenRequests, path => unlessGone(session.get(path)))
-    return new Set(instances.flatMap(instance => listJsonTexts(Buffer.from(instance?.data ?? []).toString(), 'taskId')))
-  } finally {
-    await session.close()
-  }
+  const paths = await Promise.all((await listChildren('/marathon/state/instance')).map(listChildren))
+  const instances = await mapParallel(paths.flat(), maxOpenRequests, path => unlessGone(session.get(path)))
+  return new Set(instances.flatMap(instance => listJsonTexts(Buffer.from(instance?.data ?? []).toString(), 'taskId')))
 }
 
 export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, served = [] }, ctx) => {

@@ -66,24 +66,20 @@ export async function readKeptCopy(
   try {
     const { exactAt: zxid, notes, largestZnode, epochJumps } = result()
     if (zxid === undefined) throw new DamagedCopyError(`its files are incomplete: ${formatDamageNotes(notes)}`)
-    const { state: tree } = await buildKeptTree({ files: { ...files, close() {} }, zxid })
-    try {
-      const sha256 = hash('sha256', await fingerprintTree(tree, sameData))
-      const seenZxids = await listSeenZxids(tree, [...epochJumps.map(({ from }) => from), zxid])
-      const { lastTimeMs } = tree
-      return {
-        node,
-        files,
-        zxid,
-        largestZnode,
-        epoch: await readEpoch(files),
-        sha256,
-        lastTimeMs,
-        epochJumps,
-        seenZxids,
-      }
-    } finally {
-      tree.close()
+    using tree = (await buildKeptTree({ files: { ...files, close() {} }, zxid })).state
+    const sha256 = hash('sha256', await fingerprintTree(tree, sameData))
+    const seenZxids = await listSeenZxids(tree, [...epochJumps.map(({ from }) => from), zxid])
+    const { lastTimeMs } = tree
+    return {
+      node,
+      files,
+      zxid,
+      largestZnode,
+      epoch: await readEpoch(files),
+      sha256,
+      lastTimeMs,
+      epochJumps,
+      seenZxids,
     }
   } catch (error) {
     files.close?.()

@@ -67,7 +67,8 @@ export const stageZookeeperImageHandler: ActionHandler<ZookeeperImageAction['typ
     const tree = await (action.type === 'stage-zookeeper-image'
       ? readTreeOfBackup(ctx, action, plannedTree)
       : (plannedTree ?? readKeptTree(ctx, action, stepContext.signal)))
-    return stageZookeeperTree(ctx, { ...action, ...target }, tree, stepContext).finally(() => tree.state.close())
+    using _dataTree = tree.state
+    return await stageZookeeperTree(ctx, { ...action, ...target }, tree, stepContext)
   },
 }
 

@@ -18,7 +18,7 @@ vi.mock('../../../../src/clients/zookeeper/session/session.ts', () => ({
   openZookeeperSession: async () => ({
     children: async (path: string) => (path.endsWith('/instance') ? ['a'] : [`web.instance-${uuid}`]),
     get: async () => ({ data: Buffer.from(instance) }),
-    close() {},
+    async [Symbol.asyncDispose]() {},
   }),
 }))
 const { signal } = new AbortController()

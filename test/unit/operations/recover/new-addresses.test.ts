@@ -112,7 +112,7 @@ describe('the old masters', () => {
     const stdout = `/dev/tcp/${old[0]}/2181: no answer\n/dev/tcp/${open}: open\n`
     ctx.hosts.host = async () => ({ run: async () => ({ exit: 0, stdout, stderr: '' }) }) as never
     const host = (name: string) => (name === logsIn ? Promise.resolve({}) : Promise.reject(new Error('no route')))
-    vi.mocked(createClusterContext).mockReturnValue({ hosts: { host }, close() {} } as never)
+    vi.mocked(createClusterContext).mockReturnValue({ hosts: { host }, async [Symbol.asyncDispose]() {} } as never)
     return ctx
   }
   const find = (answers = {}, masterList = old, replaced: string[] = []) =>

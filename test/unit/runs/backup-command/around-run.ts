@@ -15,7 +15,7 @@ export async function withBackupNotifications(
   run: (sendStart: BackupNotifier['sendStart']) => Promise<BackupRunResult>,
 ): Promise<{ readonly error: Error | undefined }> {
   const { file, environment, warn } = options
-  const notifier = await openBackupNotifier(options)
+  using notifier = await openBackupNotifier(options)
   try {
     const outcome = await assessAndCopyBackup(file, environment, await run(notifier.sendStart), warning =>
       warn(toStoredSuggestion(warning)),
@@ -23,7 +23,5 @@ export async function withBackupNotifications(
     return { error: await notifier.sendResult(outcome) }
   } catch (error) {
     return { error: await notifier.sendFailure(toUserFacingError(error)) }
-  } finally {
-    notifier.close()
   }
 }
