@@ -1,6 +1,7 @@
 # Each argument is the call of a function. For each, it prints one line: the output and the exit code, in Base64.
 # shellcheck disable=SC2086,SC2317 # $as is a command with arguments, and the functions are called by name.
 : "${inspectFoldersScript?}" "${maxEndedExecutors?}"
+. ../../base/shell/resources.sh
 . ../../base/shell/switch-user.sh
 . ../../base/shell/timeout-group.sh
 . ../host/scripts/ports.sh
@@ -23,7 +24,7 @@ isMounted() { path=$(readlink -e "$1") && cut -d ' ' -f 2 /proc/mounts | grep -F
 showUnits() { timeout 5 systemctl show -p Id,LoadState,ActiveState,SubState "$@"; }
 lookUp() { timeout 5 getent "$1" "$2"; }
 measureDisks() { timeout 5 df -Pk "$@"; }
-measureHost() { echo "$(getconf _NPROCESSORS_ONLN) $(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"; }
+measureHost() { echo "$(getconf _NPROCESSORS_ONLN) $(printMemoryKib MemTotal)"; }
 inspectFolder() {
   folder=$2
   while [ ! -e "$folder" ] && [ ! -L "$folder" ]; do folder=$(dirname "$folder"); done

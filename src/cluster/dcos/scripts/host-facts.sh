@@ -2,6 +2,7 @@
 # it then reads each journal backwards for at most 20 s, and prints only public certificates. The arguments are the
 # addresses of the other masters.
 : "${all?}" "${zookeeperPatterns?}" "${kernelPatterns?}" "${unitStarted?}" "${defaultSuperDigest?}" "${watchedUnits?}"
+. ../../../base/shell/resources.sh
 . ./node-state.sh
 sayInterruptedInstall
 sayScheduledReboot
@@ -32,7 +33,7 @@ say systemd "$(timeout 5 systemctl show -p Version 2>/dev/null)"
 say os "$(. /etc/os-release 2>/dev/null; echo "$ID")"
 say version "$(cat /opt/mesosphere/etc/dcos-version.json 2>/dev/null)"
 say kernel "$(uname -r)"
-say memory "$(awk '/^MemTotal:/ { print $2 }' /proc/meminfo)"
+say memory "$(printMemoryKib MemTotal)"
 say swapped "$(for pid in $zookeeper $(processes dcos-mesos-master); do
   cat "/proc/$pid/status" 2>/dev/null; done | awk '/^VmSwap:/ { sum += $2 } END { print sum + 0 }')"
 say noexec "$(for folder in /tmp /var/lib/dcos /var/lib/mesos; do

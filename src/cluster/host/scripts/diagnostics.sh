@@ -1,5 +1,6 @@
 # Prints a node's full disks, the states and journals of its services, and its certificates. It only reads.
 : "${skipsServices?}" "${youngSeconds?}" "${certificates?}" "${dcosDataDir?}" "${zookeeperRoot?}" "${owner?}"
+. ../../../base/shell/resources.sh
 . ../../dcos/scripts/node-state.sh
 . ./services.sh
 . ./journal.sh
@@ -29,7 +30,7 @@ sayFullDisks() {
       timeout 3 find "$from/" -xdev \( -name 'version-2*' -o -name '*dcosctl*' -o -name '*[![:print:]]*' \) -prune -o -type f -size +1024k \
         \( -path "$zookeeperRoot/*" ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \) \
         -printf '%s %u %p\n' 2>/dev/null | sort -rn | head -n 10 | while read -r file; do say "foreign $mount" "$file"; done
-      say room "$(df -Pk /root | awk 'NR == 2 { print $4 }')"
+      say room "$(printFreeKib /root)"
       break
     done
   done

@@ -1,5 +1,6 @@
 # Prints why the server can't move from the folder $old to $new. $pattern matches the files that move.
 : "${old?}" "${new?}" "${pattern?}" "${user?}" "${config?}" "${unit?}"
+. ../../../base/shell/resources.sh
 . ../../../base/shell/switch-user.sh
 . ../../../cluster/ensemble/scripts/servers.sh
 [ ! "$old" -ef "$new" ] || exit 0
@@ -20,4 +21,4 @@ case $pattern$(systemctl show "$unit" 2>/dev/null | grep ^PIDFile=) in
   snapshot*="$old"/*) echo "would get the pid file, which $unit expects in $old; remove its PIDFile" ;;
 esac
 neededKib=$(du -sk "$old/version-2/" | cut -f 1)
-[ "$(df -Pk "$real" | awk 'NR == 2 { print $4 }')" -gt "${neededKib:-0}" ] || echo "needs $((neededKib / 1024 + 1)) MiB free"
+[ "$(printFreeKib "$real")" -gt "${neededKib:-0}" ] || echo "needs $((neededKib / 1024 + 1)) MiB free"

@@ -2,6 +2,7 @@
 # a folder to its owner, with the scripts in as-owner/. Each function can be repeated, and a switch can be reversed,
 # after it was cut off at any point. Version $from has the folder $old, and $to has $new. $isLink is true or false.
 : "${home?}" "${isLink?}" "${old?}" "${new?}" "${from?}" "${to?}"
+. ../../../base/shell/resources.sh
 . ../../../base/shell/switch-user.sh
 . ./program-names.sh
 
@@ -38,7 +39,7 @@ checkPrograms() {
     ! isProgram "${inside%%/*}" || refuse "$path is among the programs, which are replaced"
   done || exit
   room=$(du -skc "$real/lib" "$real/docs" 2>/dev/null | awk 'END { print 2 * $1 + 30000 }')
-  [ "$(df -Pk "$real" | awk 'NR == 2 { print $4 }')" -ge "$room" ] ||
+  [ "$(printFreeKib "$real")" -ge "$room" ] ||
     refuse "the disk of $real needs $((room / 1024)) MiB free"
   if $isLink; then
     [ "$real" = "$old" ] || refuse "$home leads to $real, not to $old"

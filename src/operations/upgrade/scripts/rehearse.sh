@@ -2,6 +2,7 @@
 # fails if there is any. First it waits for the file $marker beside it. $packages is pkgpanda's folder.
 : "${scriptUrl?}" "${shownScriptUrl?}" "${sha256?}" "${marker?}" "${packages?}"
 set -uf
+. ../../../base/shell/resources.sh
 . ../../../cluster/dcos/scripts/node-upgrade-script.sh
 folder=${0%/*}
 tries=300
@@ -40,7 +41,7 @@ done
 [ $missing = 0 ] || problem "$shownUrl lacks $missing of $count packages, such as $firstMissing"
 mib() { echo "$((($1 + 1048575) / 1048576)) MiB"; }
 fits() {
-  free=$(df -Pk "$1" | awk 'NR == 2 { print $4 }')
+  free=$(printFreeKib "$1")
   [ -n "$free" ] || { problem "can't tell how much is free in $1"; return; }
   [ $((free * 1024)) -ge "$2" ] || problem "the packages need about $(mib "$2") in $1, which has $(mib $((free * 1024))) free"
 }

@@ -1,6 +1,7 @@
 # Runs within the trial. It prepares the files, and then starts and stops the server whenever there is an order.
 set +e # It must outlive a server that fails, to report why.
 [ $$ = 1 ] || exit
+. ../../../../base/shell/resources.sh
 . ../../../../base/shell/switch-user.sh
 . ./orders.sh
 dir=${0%/*}
@@ -15,7 +16,7 @@ endWith() {
   find "$dir"/layers/*/upper -type f -name '*.hprof' -delete
   find "$dir"/layers/*/upper -type f -newer "$dir/began" ! -path '*/hsperfdata*' ! -name '*.cfg*' ! -name '*.pid' \
     -exec grep -Iq . {} \; -exec tail -c 32768 {} \; >"$dir/logs" 2>/dev/null
-  [ "$(df -Pk "$dir/layers" | awk 'NR == 2 { print $4 }')" -gt 1024 ] ||
+  [ "$(printFreeKib "$dir/layers")" -gt 1024 ] ||
     leaveOut 'it wrote more than 256 MiB beside its data'
   setState "ended $1"
   while :; do sleep 1; done

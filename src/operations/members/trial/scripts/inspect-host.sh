@@ -2,6 +2,7 @@
 # $beforeBoot is true if the start will be a boot's. $podmanContainer and $jaasFile may be empty.
 : "${unit?}" "${user?}" "${pid?}" "${dataDir?}" "${dataLogDir?}" "${beforeBoot?}" "${podmanContainer?}" "${jaasFile?}"
 : "${hasEmptyData?}"
+. ../../../../base/shell/resources.sh
 . ../../../../base/shell/connect.sh
 . ./unit-on-disk.sh
 . ./choose-data-files.sh
@@ -23,9 +24,9 @@ emit() { printf '%s ' "$1"; head -c 1048576 | base64 -w 0; printf ' %s\n' "${2-}
 case $jaasFile in /*) from=root ;; *) from=cwd ;; esac
 [ ! -f "/proc/$pid/$from/$jaasFile" ] || grep -c Krb5LoginModule "/proc/$pid/$from/$jaasFile" | emit kerberos
 {
-  awk '/^MemAvailable:/ { print $2 }' /proc/meminfo | grep . || echo 0
+  printMemoryKib MemAvailable | grep . || echo 0
   awk '/^VmRSS:/ { print $2 }' "/proc/$pid/status" 2>/dev/null | grep . || echo 0
-  df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
+  printFreeKib /var/tmp
   { $hasEmptyData || chooseDataFiles "$dataDir" "$dataLogDir"; } | xargs -r -d '\n' du -kL | awk '{ all += $1 } /snapshot[.][^/]*$/ && $1 > most { most = $1 } END { print all + 0, most + 0 }'
 } 2>/dev/null | emit sizes
 stat -f -c %T /var/tmp | emit scratch

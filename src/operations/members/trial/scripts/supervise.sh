@@ -5,6 +5,7 @@ dir=$1
 # shellcheck source=/dev/null # Written for each trial.
 cd "$dir" && . ./variables || exit
 : "${folderInTrial?}" "${memoryKib?}" "${diskKib?}"
+. ../../../../base/shell/resources.sh
 . ../../../../base/shell/priority.sh
 . ./orders.sh
 PATH=$PATH:/usr/sbin:/sbin
@@ -28,7 +29,7 @@ while [ -n "$(find lease -newermt '30 seconds ago' 2>/dev/null)" ]; do
   sleep 0.25
   # shellcheck disable=SC2094 # The variable only has the name of the file.
   [ -s init ] && read -r init <init || continue
-  [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -ge "$diskKib" ] || { leaveOut '/var/tmp was filling up'; end; }
+  [ "$(printFreeKib .)" -ge "$diskKib" ] || { leaveOut '/var/tmp was filling up'; end; }
   [ -d "/proc/$init/root$folderInTrial" ] || continue
   used=$(cat "/proc/$init/root/proc"/[0-9]*/status 2>/dev/null | awk '/^VmRSS:/ { kib += $2 } END { print kib + 0 }')
   [ "$used" -le "$memoryKib" ] || { leaveOut "it needed more than $((memoryKib / 1024)) MiB of memory"; end; }

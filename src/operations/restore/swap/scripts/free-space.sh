@@ -2,6 +2,7 @@
 : "${root?}" "${unit?}"
 set -eu
 . ../../../../base/shell/common.sh
+. ../../../../base/shell/resources.sh
 [ -d "$root" ] || fail "it has no $root"
 systemctl cat "$unit" >/dev/null 2>&1 || fail "it has no $unit"
-df -Pk "$root" | awk 'NR == 2 { print $4 }'
+printFreeKib "$root"

@@ -10,6 +10,7 @@ set -eu
 umask 077
 export LC_ALL=C
 . ../../../../base/shell/common.sh
+. ../../../../base/shell/resources.sh
 
 # forEachPlace FUNCTION: calls it with $at, $name, $root and $folder, and stops at the first that fails.
 forEachPlace() {
@@ -74,7 +75,7 @@ makeNewFolder() {
 # makeRoom KIB
 makeRoom() {
   forEachPlace emptyStagingFolder
-  free=$(df -Pk "$firstRoot" | awk 'NR == 2 { print $4 }')
+  free=$(printFreeKib "$firstRoot")
   [ "$free" -ge "$1" ] || fail "$firstRoot has $free KiB free, $1 KiB are needed"
   forEachPlace makeNewFolder
 }
