@@ -4,12 +4,11 @@ import type { Action } from './actions.ts'
 import { type Check, getCheckTraits } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { finalBackupStageId } from './final-backup.ts'
+import { withoutNewMoves } from './migrate/fresh-plan.ts'
 import {
   flattenPart,
   type Gate,
-  type LanePart,
   listActions,
-  listSteps,
   listTopLevelParts,
   type PartId,
   type PlanPart,
@@ -62,24 +61,6 @@ function listPartsToCompare(savedPlan: DcosPlan, freshPlan: DcosPlan): readonly 
   const isAdded = (part: Step<Action> | Gate<Check>) =>
     part.kind === 'gate' || (backupsAndTrials.has(part.action.type) && !savedActions.has(part.action.type))
   return parts.filter(part => part.kind === 'gate' || savedIds.has(part.id) || !flattenPart(part).every(isAdded))
-}
-
-/** Up to 0.9.0, a drain ended all tasks at once. To move some of them first stays within that. */
-function withoutNewMoves(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
-  const isMove = (part: DcosPart): boolean =>
-    part.kind === 'step' && (part.action.type === 'move-instances' || part.action.type === 'reopen-agent')
-  if (listSteps(savedPlan).some(isMove)) return freshPlan
-  const strip = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] =>
-    flattenPart(part).some(isMove) ? flattenPart(part).filter(inner => !isMove(inner)) : [part]
-  const stages = freshPlan.stages.map(stage => ({
-    ...stage,
-    parts: stage.parts.flatMap((part): readonly DcosPart[] =>
-      part.kind === 'rolling'
-        ? [{ ...part, lanes: part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(strip) })) }]
-        : strip(part),
-    ),
-  }))
-  return { ...freshPlan, stages }
 }
 
 const withoutLosses = ({ accepted }: DcosPlan) =>

@@ -177,8 +177,8 @@ const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
   getBackupDcosVersions(manifest).length === 1 && !lacksMasterFiles(manifest)
 
 /**
- * Returns the last backup of each DC/OS version before the version changed. Releases before 0.5 did not mark the backup
- * of an upgrade, and not every upgrade is made with dcosctl.
+ * Returns the last backup of each DC/OS version before the version changed. An upgrade that is made without dcosctl
+ * leaves no marked backup.
  */
 function lastOfTheirVersion(signedBackups: readonly AssessedBackup[]): readonly AssessedBackup[] {
   const preUpgradeBackups: AssessedBackup[] = []
