@@ -1,17 +1,16 @@
 // Reads a member's snapshots and logs as their owner, to find the old ones that it can do without.
 
 import { OperationError } from '../../base/errors.ts'
-import { readScript, type ScriptVariables } from '../../base/shell/script.ts'
+import { readScript } from '../../base/shell/script.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import { streamMemberDataFile } from '../../cluster/discovery/zookeeper/member-data-files.ts'
 import { getDataFolderVariables } from '../../cluster/discovery/zookeeper/zookeeper-server.ts'
-import { printLogWithoutPaddingScript } from '../../formats/zookeeper/hot-copy.ts'
 import { chooseKeptSnapshots, type KeptSnapshots } from '../../formats/zookeeper/kept-snapshots.ts'
 import type { DeletableDiskItem } from '../../plan/actions/node.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 
 const listMemberFilesScript = readScript(import.meta, 'scripts/list-member-files.sh')
-const printSnapshotScript = readScript(import.meta, 'scripts/print-snapshot.sh')
 const deleteMemberFilesScript = readScript(import.meta, 'scripts/delete-member-files.sh')
 
 /** As many as ZooKeeper's own purge keeps at least. */
@@ -21,7 +20,6 @@ export const keptMemberSnapshotCount = 3
 export const maxDeletableMemberFiles = 5000
 
 const timeoutMs = 15 * 60_000
-const idleTimeoutMs = 60_000
 
 export interface MemberData {
   readonly host: Host
@@ -80,9 +78,10 @@ export async function deleteOldMemberFiles(member: MemberData, planned: readonly
   })
 }
 
-function verifyKeptFiles(member: MemberData, files: readonly DeletableDiskItem[]): Promise<KeptSnapshots> {
+function verifyKeptFiles({ host, server }: MemberData, files: readonly DeletableDiskItem[]): Promise<KeptSnapshots> {
   const names = files.map(({ name }) => name)
-  return chooseKeptSnapshots({ names, open: name => readMemberFile(member, name) }, keptMemberSnapshotCount)
+  const open = (name: string) => streamMemberDataFile(host, server, name)
+  return chooseKeptSnapshots({ names, open }, keptMemberSnapshotCount)
 }
 
 /** The owner of the files can make the script print anything, so only lines of this shape count. */
@@ -103,17 +102,4 @@ async function listMemberFiles({ host, server }: MemberData, oldestKept = ''): P
     identity,
     bytes: Number(bytes),
   }))
-}
-
-async function* readMemberFile({ host, server }: MemberData, name: string): AsyncGenerator<Uint8Array> {
-  const isLog = name.startsWith('log.')
-  const nameVariable: ScriptVariables = isLog ? { logName: name } : { snapshotName: name }
-
-  yield* await host.stream(isLog ? printLogWithoutPaddingScript : printSnapshotScript, {
-    purpose: "reading ZooKeeper's files",
-    runAs: server,
-    variables: { ...getDataFolderVariables(server), ...nameVariable },
-    idleTimeoutMs,
-    isLarge: true,
-  })
 }

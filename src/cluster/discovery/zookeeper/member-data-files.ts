@@ -2,10 +2,12 @@
 
 import { setImmediate } from 'node:timers/promises'
 import { readScript } from '../../../base/shell/script.ts'
+import type { Host } from '../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import { SpillBuffer } from '../../../formats/spill-buffer.ts'
 import { NoRoomError } from '../../../formats/spill-file.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../context/kind.ts'
@@ -25,13 +27,29 @@ export interface MemberDataFiles extends ZookeeperDataFiles {
   close(): void
 }
 
+/** Streams a snapshot, or a log without most of its padding, as the file's owner. */
+export async function* streamMemberDataFile(
+  host: Host,
+  server: ZookeeperServerSettings,
+  name: string,
+): AsyncGenerator<Uint8Array> {
+  yield* await host.stream(printScript, {
+    purpose: "copying a file of ZooKeeper's",
+    runAs: server,
+    variables: getDataFolderVariables(server),
+    args: [name],
+    idleTimeoutMs: 60_000,
+    isLarge: true,
+  })
+}
+
 /** Fetches each file when it is first opened, and keeps it in an encrypted temporary file. Read one file at a time. */
 export async function openMemberDataFiles(ctx: ClusterContext, node: NodeName): Promise<MemberDataFiles> {
   const host = await ctx.hosts.host(node)
   const serverSettings = getZookeeperServerSettings(ctx, node)
-  const options = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings) }
   const listing = await runScriptOrThrow(host, "listing ZooKeeper's files", listScript, {
-    ...options,
+    runAs: serverSettings,
+    variables: getDataFolderVariables(serverSettings),
     timeoutMs: 60_000,
   })
 
@@ -40,8 +58,7 @@ export async function openMemberDataFiles(ctx: ClusterContext, node: NodeName): 
 
   async function fetchFile(name: string) {
     const start = buffer.length
-    const streamOptions = { ...options, purpose: "copying a file of ZooKeeper's", args: [name], idleTimeoutMs: 60_000 }
-    for await (const chunk of await host.stream(printScript, { ...streamOptions, isLarge: true })) {
+    for await (const chunk of streamMemberDataFile(host, serverSettings, name)) {
       buffer.append(chunk)
       if (buffer.heldBytes > maxHeldBytes) throw new NoRoomError('its files fit neither into memory, nor into TMPDIR')
     }

@@ -73,8 +73,11 @@ export class MemberWithFiles {
     return [this.dataDir, this.dataLogDir].flatMap(folder => readdirSync(join(folder, 'version-2'))).join(' ')
   }
 
-  run(script: string, input: Uint8Array = Buffer.alloc(0)) {
-    return spawnSync('sh', ['-c', script], { input, env: { PATH: `${this.programs}:${process.env.PATH}` } })
+  run(script: string, input: Uint8Array = Buffer.alloc(0), args: readonly string[] = []) {
+    return spawnSync('sh', ['-c', script, 'sh', ...args], {
+      input,
+      env: { PATH: `${this.programs}:${process.env.PATH}` },
+    })
   }
 
   readonly #shell: Pick<Host, 'run' | 'stream'> = {
@@ -85,7 +88,7 @@ export class MemberWithFiles {
     },
     stream: async (script, options) => {
       this.beforeScript(options)
-      const ran = this.run(withVariables(script, options.variables))
+      const ran = this.run(withVariables(script, options.variables), undefined, options.args)
       if (ran.status !== 0) throw new Error(String(ran.stderr))
       return Readable.from([ran.stdout])
     },
