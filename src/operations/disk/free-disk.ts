@@ -2,29 +2,21 @@
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { readScript } from '../../base/shell/script.ts'
 import { formatBytes, formatCount, formatShortList } from '../../base/text/format.ts'
-import type { ActionHandler, ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { runAsRootOnNode } from '../../cluster/discovery/nodes/node.ts'
-import type { ActionOf } from '../../plan/actions.ts'
-import { openMemberData } from './member-disks.ts'
-import { deleteOldMemberFiles, keepExistingMemberFiles } from './member-files.ts'
-import { getDeletableVariables } from './node-disks.ts'
-
-type NodeItems = ActionOf<'free-disk'>['nodes'][number]
-
-const deleteFromDiskScript = readScript(import.meta, 'scripts/delete.sh')
-
-const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
+import type { ActionHandler } from '../../cluster/context/cluster-context.ts'
+import type { NodeItems } from './node-disks.ts'
+import { getDiskStrategy } from './strategy.ts'
 
 export const freeDiskHandler: ActionHandler<'free-disk'> = {
   async probe(action, ctx) {
+    const { lookOrDelete } = getDiskStrategy(ctx)
     const leftByNode = await mapParallel(action.nodes, maxParallelNodes, on => lookOrDelete(ctx, action, on, 'look'))
     return leftByNode.every(remainingItemNames => remainingItemNames.length === 0) ? 'in-place' : 'absent'
   },
 
   /** Deletes the items on all nodes. Continues if one node fails, because the others may be nearly full. */
   async perform(action, ctx, { signal, log }) {
+    const { lookOrDelete } = getDiskStrategy(ctx)
     let doneNodeCount = 0
     const nodeResults = await mapParallel(action.nodes, maxParallelNodes, async nodeItems => {
       signal.throwIfAborted()
@@ -62,35 +54,4 @@ function formatFreed(nodeResults: readonly Freed[]): string {
   const deletedItemCount = nodeResults.reduce((itemTotal, nodeResult) => itemTotal + nodeResult.deletedCount, 0)
   const freed = `deleted ${deletedItemCount}, up to ${formatBytes(nodeResults.reduce((sum, nodeResult) => sum + nodeResult.freedBytes, 0))}`
   return keptTexts.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptTexts)}`
-}
-
-/** Returns the names of the items that still exist. After `delete`, these are the ones that had to be kept. */
-async function lookOrDelete(
-  ctx: ClusterContext,
-  action: ActionOf<'free-disk'>,
-  nodeItems: NodeItems,
-  mode: 'look' | 'delete',
-): Promise<readonly string[]> {
-  if (!ctx.file.members) return runDeleteScript(ctx, action, nodeItems, mode)
-
-  const member = await openMemberData(ctx, nodeItems.node)
-  if (mode === 'delete') await deleteOldMemberFiles(member, nodeItems.items)
-  return (await keepExistingMemberFiles(member, nodeItems.items)).map(({ name }) => name)
-}
-
-async function runDeleteScript(
-  ctx: ClusterContext,
-  { kind, limits }: ActionOf<'free-disk'>,
-  { node, items }: NodeItems,
-  scriptMode: 'look' | 'delete',
-): Promise<readonly string[]> {
-  const scriptOutput = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
-    purpose: 'deleting unused files',
-    variables: { ...getDeletableVariables(limits), kind, how: scriptMode },
-    stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
-    timeoutMs: timeoutsMs[scriptMode],
-  })
-  const outputLines = scriptOutput.split('\n').filter(line => line !== '')
-  if (outputLines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
-  return outputLines.slice(0, -1)
 }

@@ -12,6 +12,10 @@ import {
   deletableDiskItemKinds,
   deletableDiskItemSchema as deletableSchema,
 } from '../../plan/actions/node.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+
+/** What a plan deletes on one node. */
+export type NodeItems = ActionOf<'free-disk'>['nodes'][number]
 
 /** Returns the variables of scripts/deletable.sh. */
 export const getDeletableVariables = ({

@@ -1,26 +1,19 @@
 // Plans `disk --prune`: lists what may be deleted on each node, without changing anything.
 
-import { buildFreeDiskPlan, buildFreeMemberDisksPlan } from '../../../runbooks/free-disk.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { addReportNote, type Note, uncomparedLossNote } from '../../plan/notes.ts'
-import type { NodeName } from '../../plan/types.ts'
-import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
-import { maxDeletableMemberFiles } from './member-files.ts'
-import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
+import { addReportNote, type Note } from '../../plan/notes.ts'
+import type { DiskMeasurements } from './measure-disks.ts'
+import { isDeletableKindOnMount, type NodeDisksAndDeletableItems } from './node-disks.ts'
 import { describeRefusal, listRefusals } from './refusals.ts'
+import { getDiskStrategy } from './strategy.ts'
 
 /** The most items to delete in one plan, because the whole plan is held in memory and written to the journal. */
 const maxPlannedItems = 20_000
-
-const onlyListedNote = uncomparedLossNote(
-  'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
-)
-const runAgainNote = 'There is more than one run can delete. Run it again for the rest.'
 
 /**
  * Returns the plan, or undefined if there is nothing to delete.
@@ -45,56 +38,11 @@ export function planFreeDisk(
   const { plannedNodes, includesAllItems } = pickBiggestItems(
     mountFilter === undefined ? measuredNodes : filterByMount(mountFilter.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
-  const kindAndItemsPairs = plannedNodes.flatMap(({ itemsByKind }) => [...itemsByKind])
-  if (kindAndItemsPairs.length === 0) return undefined
-  if (ctx.file.members) return addLeftOutNodes(planForMembers(ctx, plannedNodes, lossNotes), measurements)
+  if (plannedNodes.every(({ itemsByKind }) => itemsByKind.size === 0)) return undefined
 
-  const willDeleteKind = (wantedKind: string) => kindAndItemsPairs.some(([itemKind]) => itemKind === wantedKind)
-  const { disk: diskConfig } = ctx.file
-  const plan = buildFreeDiskPlan({
-    cluster: ctx.file.cluster,
-    limits: getDiskPruneLimits(ctx),
-    nodes: plannedNodes,
-    mayLackZookeeper: mountFilter !== undefined && willDeleteKind('zookeeper'),
-    notes: omitFalse<Note>(
-      onlyListedNote,
-      ...(willDeleteKind('zookeeper') ? lossNotes : []),
-      willDeleteKind('images') &&
-        'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      willDeleteKind('sandboxes') &&
-        uncomparedLossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
-      willDeleteKind('packages') &&
-        `The active packages, those of the version before, and all from the last ${diskConfig.packagesAfter} are kept.`,
-      willDeleteKind('journal') && `The journal of the last ${diskConfig.journalAfter} is kept.`,
-      willDeleteKind('zookeeper') &&
-        `The newest ${diskConfig.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!includesAllItems || kindAndItemsPairs.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
-        runAgainNote,
-    ),
-  })
+  const isOneMount = mountFilter !== undefined
+  const plan = getDiskStrategy(ctx).buildPlan(ctx, { nodes: plannedNodes, includesAllItems, isOneMount, lossNotes })
   return addLeftOutNodes(plan, measurements)
-}
-
-function planForMembers(
-  ctx: ClusterContext,
-  members: readonly (NodeDisksAndDeletableItems & { readonly node: NodeName; readonly address: string })[],
-  lossNotes: readonly Note[],
-): DcosPlan {
-  const limits = getDiskPruneLimits(ctx)
-  const hasMore = members.some(({ itemsByKind }) => itemsByKind.get('zookeeper')?.length === maxDeletableMemberFiles)
-
-  return buildFreeMemberDisksPlan({
-    cluster: ctx.file.cluster,
-    limits,
-    nodes: members,
-    hasFullDisk: members.some(({ hasFullDisk }) => hasFullDisk),
-    notes: omitFalse<Note>(
-      onlyListedNote,
-      ...lossNotes,
-      `Each member keeps its newest ${limits.snapshots} snapshots that decode, and the logs that they need. No server is stopped.`,
-      hasMore && runAgainNote,
-    ),
-  })
 }
 
 function addLeftOutNodes(plan: DcosPlan, measurements: DiskMeasurements['nodes']): DcosPlan {
