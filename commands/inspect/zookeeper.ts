@@ -61,12 +61,12 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transaction
 
   async run() {
     const { args, flags } = await this.parse(InspectZookeeper)
-    const { inspectZookeeper } = await import('../../src/backup/inspect/zookeeper.ts')
-    const { error, json } = await inspectZookeeper(
-      { ...withIdentity(flags), files: args.files, fuzzEnd: flags['fuzz-end'], json: this.jsonEnabled() },
-      process.stdout,
-    )
-    if (error) this.showFailure(error)
-    return json
+    const { runInspectZookeeper } = await import('../../src/entry/inspect-zookeeper.ts')
+    return runInspectZookeeper(this, {
+      ...withIdentity(flags),
+      files: args.files,
+      fuzzEnd: flags['fuzz-end'],
+      json: this.jsonEnabled(),
+    })
   }
 }

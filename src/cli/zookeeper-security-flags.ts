@@ -1,5 +1,6 @@
 // The flags of `init` for a secured ZooKeeper. `operations/init/zookeeper-security.ts` turns them into settings.
 import { Flags } from '@oclif/core'
+import type { ZookeeperSecurityFlags } from '../operations/init/zookeeper-security.ts'
 
 const fileFlag = (flagHelpText: string) => Flags.string({ description: flagHelpText, helpValue: 'FILE' })
 
@@ -17,4 +18,4 @@ export const zookeeperSecurityFlags = {
   'sasl-user': Flags.string({ description: 'log in to ZooKeeper with SASL DIGEST-MD5', helpValue: 'USER' }),
   'sasl-password-file': fileFlag('file with the password of --sasl-user'),
   'digest-file': fileFlag('file with user:password for znodes with digest ACLs'),
-}
+} satisfies Record<keyof ZookeeperSecurityFlags, unknown>

@@ -1,7 +1,7 @@
 // Runs `node add`, `node remove` and `node replace`.
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
 import { type MembershipRequest, planMembershipChange } from '../operations/members/membership/plan.ts'
 import type { PlanJson } from '../plan/dcos-plan.ts'
 import { type PlanRunFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'

@@ -1,8 +1,8 @@
 // The commands that continue or end a paused run: `run resume`, `adopt` and `abandon`.
 
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { releaseLockOfLostRun } from '../cluster/lock/acquire.ts'
-import { withCluster } from '../cluster/open.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import type { RunDisplayFlags } from '../runs/drive.ts'
 import { loadRun, requireLostRunName } from '../runs/find-run.ts'

@@ -2,8 +2,8 @@
 
 import { type BackupCopyFlags, copyMissingBackups } from '../backup/copy/copy.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { withCluster } from '../cluster/open.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { type PruneFlags, pruneStores } from '../runs/backup-command/prune.ts'
 
 export async function runBackupCopy(command: BaseCommand, flags: ConfigFlag & BackupCopyFlags) {

@@ -2,7 +2,7 @@
 
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
-import { withCluster } from '../cluster/open.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { formatPackageList, listInstalledPackages } from '../operations/frameworks/list-packages.ts'
 import { planFrameworkCleanup } from '../operations/frameworks/plan-cleanup.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../operations/frameworks/plan-upgrade.ts'

@@ -4,9 +4,9 @@ import { buildBackupListReport } from '../backup/copy/list.ts'
 import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
 import { showBackup } from '../backup/read/show.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { StoreFlags } from '../cluster/context/open-store.ts'
+import type { StoreFlags } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { withChosenStore } from '../cluster/context/stores.ts'
-import { withCluster } from '../cluster/open.ts'
 
 export async function runBackupList(command: BaseCommand, flags: StoreFlags) {
   return command.report(await withCluster(flags, ctx => buildBackupListReport(ctx, flags.store)))

@@ -1,8 +1,8 @@
 // `frameworks list`.
 
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { withCluster } from '../cluster/open.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { discoverFrameworks } from '../operations/frameworks/discover-frameworks.ts'
 import { formatFrameworkList } from '../operations/frameworks/list-text.ts'
 

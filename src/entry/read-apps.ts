@@ -4,15 +4,15 @@ import { exitCodes } from '../base/errors.ts'
 import type { Severity } from '../base/findings.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { withCluster } from '../cluster/open.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { diffAppSources, formatAppsDiff, isAppsDiffEmpty } from '../operations/apps/diff.ts'
 import { exportApps } from '../operations/apps/export.ts'
 import {
   explainLintRule,
+  lintAgainstCluster,
   lintAppFiles,
   lintFindingsError,
-  openClusterAndLint,
 } from '../operations/apps/lint/command.ts'
 import { formatLintReport, toSarifReport } from '../operations/apps/lint/report.ts'
 
@@ -32,7 +32,7 @@ export async function runAppsLint(command: BaseCommand, definitionPaths: readonl
     return explainedRule
   }
   const { findings, workloads } = flags.live
-    ? await openClusterAndLint(flags, definitionPaths)
+    ? await withCluster(flags, ctx => lintAgainstCluster(ctx, definitionPaths, flags))
     : await lintAppFiles(definitionPaths, flags)
   if (flags.format === 'sarif') command.printResult(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
   else command.printResult(formatLintReport(findings, workloads, command.hasColours()))
@@ -47,7 +47,7 @@ export async function runAppsDiff(
   after: string,
   flags: ConfigFlag & { readonly identity: string | undefined } & { readonly 'exit-code': boolean },
 ) {
-  const diff = await diffAppSources(before, after, flags)
+  const diff = await diffAppSources(before, after, flags.identity, work => withCluster(flags, work))
   command.printResult(formatAppsDiff(diff, [before, after], command.hasColours()))
   if (flags['exit-code'] && !isAppsDiffEmpty(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
   return diff

@@ -7,9 +7,9 @@ import { type TypedFlags, verifyBackupsInEveryStore } from '../backup/verify/ver
 import { toErrorJson } from '../base/errors.ts'
 import { getUserName } from '../base/user-name.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag, StoreFlags } from '../cluster/context/open-store.ts'
+import type { ConfigFlag, StoreFlags } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { withChosenStore } from '../cluster/context/stores.ts'
-import { withCluster } from '../cluster/open.ts'
 import { loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import type { ConsentFlags } from '../plan/consent.ts'
 

@@ -2,7 +2,7 @@
 
 import { suggest } from '../base/text/suggestion.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
 import { createHoldNodeEvent, createReleaseNodeHoldEvent, type StepResolution } from '../engine/operator-decisions.ts'
 import { loadRunFromFlags } from '../runs/find-run.ts'
 import { createValidatedResolveStepEvent, journalOperatorDecision } from '../runs/record-decision.ts'

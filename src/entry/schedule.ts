@@ -1,7 +1,7 @@
 // `backup schedule show`, `backup schedule remove` and `backup notify`.
 
 import type { BaseCommand } from '../cli/base-command.ts'
-import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
+import { type ConfigFlag, loadConfig } from '../cli/load-config.ts'
 import { failedNotificationsError, testConfiguredNotifications } from '../runs/backup-command/test-notifications.ts'
 import { removeSchedule } from '../schedule/remove.ts'
 import { formatScheduleReport, getScheduleReport, scheduleProblemsError } from '../schedule/show.ts'

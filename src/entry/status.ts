@@ -1,9 +1,9 @@
 // `dcosctl status`. Each form loads only its own code, and the logins begin while the collectors load.
 
 import type { BaseCommand } from '../cli/base-command.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { listReadableSecrets } from '../cluster/config/known-secrets.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { withCluster } from '../cluster/open.ts'
 import { getHealthStrategyForClusterKind } from '../health/strategy.ts'
 
 interface StatusFlags extends ConfigFlag {

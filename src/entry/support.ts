@@ -1,8 +1,8 @@
 // `dcosctl support`.
 
 import type { BaseCommand } from '../cli/base-command.ts'
-import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { withCluster } from '../cluster/open.ts'
+import type { ConfigFlag } from '../cli/load-config.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { type PeriodFlags, parseLogPeriod } from '../health/support/period.ts'
 import { writeSupportArchive } from '../health/support/write.ts'
 

@@ -1,7 +1,7 @@
 // `upgrade prepare` and `upgrade finish`.
 
 import { suggest } from '../base/text/suggestion.ts'
-import { withCluster } from '../cluster/open.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { listPreparedBundles } from '../operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgradePrepare, type UpgradePrepareFlags } from '../operations/upgrade/bundle/plan-prepare.ts'

@@ -1,11 +1,11 @@
 // `dcosctl upgrade`, for DC/OS and for an ensemble.
 
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
+import { withCluster } from '../cli/open-cluster.ts'
 import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
 import { assertClusterHasFeature } from '../cluster/config/cluster-kinds.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
-import { withCluster } from '../cluster/open.ts'
 import { type PlanCommandFlags, type RunCommand, runUpgradeRehearsal, showOrRunPlan } from '../runs/plan-and-run.ts'
 import { planOrRefuseOnce } from '../runs/refuse-once.ts'
 import { type AnyUpgradeFlags, getRolloutStrategy } from '../runs/rollout/strategy.ts'

@@ -2,7 +2,7 @@
 
 import { DcosctlError, refusedError, usageError } from '../base/errors.ts'
 import { type ShellCommand, shell, suggest } from '../base/text/suggestion.ts'
-import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
+import { type ConfigFlag, loadConfig } from '../cli/load-config.ts'
 import { DamagedJournalError } from '../engine/journal.ts'
 import { findLatestUnfinishedRun, getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'

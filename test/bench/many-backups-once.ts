@@ -1,6 +1,7 @@
 // Writes small signed backups, five minutes apart, into the store of the cluster file. Usage: many-backups-once.ts COUNT
 import { mapParallel } from '../../src/base/parallel.ts'
-import { loadConfig, openStore } from '../../src/cluster/context/open-store.ts'
+import { loadConfig } from '../../src/cli/load-config.ts'
+import { openStore } from '../../src/cluster/context/open-store.ts'
 import { createRunName } from '../../src/engine/runs.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../src/store/bytes.ts'

@@ -63,6 +63,22 @@ test('a module uses only the modules below it', () => {
   expect(upwards).toEqual([])
 })
 
+test.each(['src/cluster/', 'src/backup/', 'src/operations/'])(
+  '%s reaches the operator only through a reporter',
+  folder => {
+    const terminalUse =
+      /\b(?:writeStd(?:out|err)|showTransientLines|warnOnce|process\.std(?:in|out|err)|console\.\w+\()/g
+    const uses = files
+      .filter(({ path }) => path.startsWith(folder))
+      .flatMap(({ path }) =>
+        [...readFileSync(join(root, path), 'utf8').matchAll(terminalUse)].map(([use]) => `${path}: ${use}`),
+      )
+
+    expect(uses).toEqual([])
+    expect(importsOf(folder).filter(({ each }) => each.startsWith('src/cli/'))).toEqual([])
+  },
+)
+
 const pureText = [
   'src/base/text/durations.ts',
   'src/base/text/format.ts',

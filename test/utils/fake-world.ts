@@ -1,4 +1,5 @@
 // A fake world for tests of checks and actions: a cluster of fake nodes that is well until a test says otherwise. Nothing in it is a real service.
+import { terminalReporter } from '../../src/cli/terminal-reporter.ts'
 import { type ClusterFile, clusterFileSchema } from '../../src/cluster/config/schema.ts'
 import type { ClusterContext, ClusterNode } from '../../src/cluster/context/cluster-context.ts'
 import type { Store } from '../../src/store/store.ts'
@@ -209,6 +210,7 @@ export function fakeContext({ masters = 3, agents = 3, file = {}, store }: Size 
         return found(store, 'store')
       },
       signing: signingInTests,
+      reporter: terminalReporter,
       close: async () => {},
     },
     masters: masterNodes.map(({ name }) => name),

@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { CommandReport } from '../../base/command-report.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
 import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
@@ -245,7 +244,7 @@ async function copySequentially(
   manifests: readonly Manifest[],
 ): Promise<readonly BackupCopyResult[]> {
   const copyResults: BackupCopyResult[] = []
-  const progressDisplay = createProgressLine(process.stderr)
+  using progressDisplay = ctx.reporter.startProgress()
   for (const manifest of manifests) {
     const { backup } = manifest
     progressDisplay.show(`Copying ${backup} to ${targetStoreName} (${copyResults.length + 1} of ${manifests.length})`)
@@ -271,7 +270,6 @@ async function copySequentially(
         .catch(() => undefined)
     }
   }
-  progressDisplay.close()
   return copyResults
 }
 

@@ -50,7 +50,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const store = await getContextForStore(ctx, only).store()
   const [mainListing, running, ...copyStoreListings] = await Promise.all([
     listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
-    fetchMasterDcosVersions(ctx.file),
+    fetchMasterDcosVersions(ctx),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async storeName => ({
       name: storeName,
       listing: await listBackupsInStore(ctx, storeName).catch(errorMessage),

@@ -3,8 +3,6 @@
 import { truncateMessage, usageError } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { formatDuration } from '../../base/text/durations.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { WaitingCallback } from '../../cluster/discovery/discover-in-outage.ts'
 import { describePlainMesos } from '../../cluster/discovery/mesos/plain-mesos.ts'
@@ -19,8 +17,6 @@ import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
 import { formatWarningLines, type Warn } from './warnings.ts'
 
-const printWarning: Warn = (warning, traits) => writeStderr(`${formatWarningLines(warning, traits)}\n`)
-
 const acceptedLossNote = 'Later backups and checks are compared with this backup, however much smaller it is.'
 
 function toReason(reason = ''): string {
@@ -32,16 +28,16 @@ function toReason(reason = ''): string {
 export async function planBackup(
   ctx: ClusterContext,
   flags: BackupMethodFlags = {},
-  warn: Warn = printWarning,
+  warn: Warn = (warning, traits) => ctx.reporter.note(formatWarningLines(warning, traits)),
 ): Promise<DcosPlan> {
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
-  const statusLine = createProgressLine(process.stderr)
+  const statusLine = ctx.reporter.startProgress()
   let lastAwaitedCondition: string | undefined
   const waiting: WaitingCallback = (conditionText, secondsLeft) => {
     const waitingText = `Waiting for ${conditionText} (at most ${formatDuration(secondsLeft)})`
     if (flags.progress !== 'plain' && !flags.quiet) statusLine.show(waitingText)
-    if (flags.progress === 'plain' && conditionText !== lastAwaitedCondition) writeStderr(`${waitingText}\n`)
+    if (flags.progress === 'plain' && conditionText !== lastAwaitedCondition) ctx.reporter.note(waitingText)
     lastAwaitedCondition = conditionText
   }
   const lossAccepted = flags.accept?.includes(lossRiskName) && { by: whoami().user, reason: toReason(flags.reason) }

@@ -5,9 +5,7 @@ import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
 import { suggest, toFlags } from '../../base/text/suggestion.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore, suggestInStore } from '../../cluster/context/stores.ts'
@@ -54,7 +52,7 @@ export async function diffBackups(
     throw usageError(`--path ${flags.path}: a path starts with /.`)
   const { source: oldSource, ctx: oldStoreCtx } = await resolveDiffSource(ctx, backupNamesOrLive[0], flags)
   const { source: newSource } = await resolveDiffSource(ctx, backupNamesOrLive[1], flags)
-  const progressLine = createProgressLine(process.stderr)
+  const progressLine = ctx.reporter.startProgress()
   const hasDifferences = await withScratchFolder(estimateScratchBytes([oldSource, newSource]), async folder => {
     const sides = await openBoth([oldSource, newSource], folder, progressLine.show).finally(() => progressLine.close())
     return flags.json ? writeJson(sides, flags, outputStream) : writeText(oldStoreCtx, sides, flags, outputStream)
@@ -134,12 +132,12 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   const pathWithoutChroot = path && znodeSummary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
   if (pathWithoutChroot) {
     const chrootSuggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${pathWithoutChroot}`
-    writeStderr(`\n${wrapReportLine(chrootSuggestion).join('\n')}\n`)
+    ctx.reporter.note(`\n${wrapReportLine(chrootSuggestion).join('\n')}`)
   }
   const isAgainstLive = after.name === live && oldSide.name !== live
   const nextStepsText =
     isAgainstLive && !flags.exitCode && (await suggestStepsAfterDiff(ctx, oldSide.name, { deleted, changes }, flags))
-  if (nextStepsText) writeStderr(`\n${suggestInStore(flags.store, nextStepsText)}\n`)
+  if (nextStepsText) ctx.reporter.note(`\n${suggestInStore(flags.store, nextStepsText)}`)
   return changes.length + znodeSummary.groups.length > 0
 }
 

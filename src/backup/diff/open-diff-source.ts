@@ -1,6 +1,5 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
-import { writeStderr } from '../../base/text/terminal.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { getChroot } from '../../cluster/config/connect.ts'
@@ -100,7 +99,7 @@ function liveObject(ctx: ClusterContext, plannedObject: PlannedBackupObject, sig
     content() {
       if (!openedObjectSource) throw new Error('the content is known once it was read')
       const content = openedObjectSource.content()
-      for (const warning of describeOddMembers([{ content }])) writeStderr(`${formatWarningLines(warning)}\n`)
+      for (const warning of describeOddMembers([{ content }])) ctx.reporter.note(formatWarningLines(warning))
       return content
     },
     async open() {

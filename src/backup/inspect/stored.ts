@@ -1,10 +1,9 @@
 // Opens the ZooKeeper files of a backup in the store, for `inspect zookeeper latest`.
 
-import { writeStderr } from '../../base/text/terminal.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import type { ClusterKindAdapter } from '../../cluster/context/cluster-kind.ts'
 import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
-import { loadConfig, openAccountSigningKeys, openStore } from '../../cluster/context/open-store.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
@@ -15,11 +14,6 @@ import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { findStoreThatHasBackup } from '../read/locate-backup.ts'
 import { pinFirstBackupObjectOfKind } from '../read/pinned-object.ts'
-
-export interface ConfigAndIdentityFlags {
-  readonly config?: string | undefined
-  readonly identity?: string | undefined
-}
 
 export interface StoredZookeeperFiles {
   readonly backup: string
@@ -32,26 +26,25 @@ export interface StoredZookeeperFiles {
 
 /** Opens the ZooKeeper files of a stored backup without writing to the local disk. @throws DcosctlError, StoreError */
 export async function openStoredZookeeperFiles(
+  mainCtx: BackupStoreContext,
   backupName: string,
-  { config: configPath, identity }: ConfigAndIdentityFlags,
+  identity: string | undefined,
 ): Promise<StoredZookeeperFiles> {
-  const clusterFile = await loadConfig({ config: configPath })
-  const signingKeys = openAccountSigningKeys(clusterFile, process.env)
-  const mainCtx = { file: clusterFile, signing: signingKeys, store: () => openStore(clusterFile) }
   const backupAndStoreNames = await findStoreThatHasBackup(mainCtx, backupName)
   const ctx = getContextForStore(mainCtx, backupAndStoreNames.store)
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, backupAndStoreNames.backup)
-  const location = { store, cluster: clusterFile.cluster.name, backup: manifest.backup }
-  const signature = await checkBackupSignature(store, location.cluster, manifest, await signingKeys.trusted())
-  if (signature.by !== 'trusted') writeStderr(`Warning: ${location.backup} is ${formatSignatureStatus(signature)}.\n`)
+  const location = { store, cluster: ctx.file.cluster.name, backup: manifest.backup }
+  const signature = await checkBackupSignature(store, location.cluster, manifest, await ctx.signing.trusted())
+  if (signature.by !== 'trusted')
+    ctx.reporter.note(`Warning: ${location.backup} is ${formatSignatureStatus(signature)}.`)
   const zookeeperObjectKind = manifest.objects.some(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))
     ? 'zookeeper-znodes'
     : 'zookeeper-files'
   const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, zookeeperObjectKind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   const readZkObject = () => readBackupObject(location, object, decrypt)
-  const commonFields = { backup: location.backup, clusterKind: getClusterKindAdapter({ file: clusterFile }) }
+  const commonFields = { backup: location.backup, clusterKind: getClusterKindAdapter(ctx) }
   if (hasObjectKind(object, 'zookeeper-files'))
     return { ...commonFields, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readZkObject) }
   const { files, zxid, claim } = await convertApiCopyToFiles(readZkObject())

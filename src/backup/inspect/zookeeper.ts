@@ -5,6 +5,7 @@ import type { Writable } from 'node:stream'
 import { setFlagsFromString } from 'node:v8'
 import { DcosctlError, errorMessage, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { UnverifiableStateReport } from '../../formats/zookeeper/data-files.ts'
@@ -24,7 +25,7 @@ import { getClientVisibleOwner } from '../../formats/zookeeper/tree.ts'
 import { isBackupId } from '../../store/manifest.ts'
 import { BrokenArchiveError, openFolderOrArchiveForInspect, readArchiveManifestInfo } from './open.ts'
 import { computeZnodeStats } from './sizes.ts'
-import type { ConfigAndIdentityFlags, StoredZookeeperFiles } from './stored.ts'
+import type { StoredZookeeperFiles } from './stored.ts'
 import { subtreeMatcher } from './subtree.ts'
 import { writeLines } from './write-lines.ts'
 import { formatZnodeDetails } from './znode-text.ts'
@@ -38,8 +39,9 @@ import {
   noSuchZnodeError,
 } from './zookeeper-text.ts'
 
-export interface InspectZookeeperFlags extends ConfigAndIdentityFlags {
+export interface InspectZookeeperFlags {
   readonly files: string
+  readonly identity?: string | undefined
   readonly at?: string | undefined
   readonly path?: string | undefined
   readonly stats: boolean
@@ -59,11 +61,18 @@ interface InspectResult {
   readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof computeZnodeStats>>>
 }
 
+/** Called only for a stored backup, because local files need no cluster file. */
+type StoreOpener = () => Promise<BackupStoreContext>
+
 /**
  * Prints ZooKeeper's data or transactions from a folder, an archive or a stored backup.
  * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
  */
-export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Writable): Promise<InspectResult> {
+export async function inspectZookeeper(
+  flags: InspectZookeeperFlags,
+  output: Writable,
+  openStore: StoreOpener,
+): Promise<InspectResult> {
   const { path } = flags
   // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
   // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
@@ -73,7 +82,7 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
   const fuzzEnd = parseZxidFlag('fuzz-end', flags.fuzzEnd)
   if (path !== undefined && !path.startsWith('/')) throw usageError(`--path ${path}: a path starts with /.`)
 
-  const { files: source, stored } = await resolveSource(flags)
+  const { files: source, stored } = await resolveSource(flags, openStore)
   const needsTransactions = flags.log || upToZxid !== undefined || fuzzEnd !== undefined
   if (stored?.apiCopy && needsTransactions)
     throw usageError(
@@ -146,14 +155,15 @@ async function reportZnodes(
  * Resolves the argument to local files or a stored backup. A local file or folder wins over a backup with the same
  * name.
  */
-async function resolveSource({
-  files: argument,
-  ...accessFlags
-}: InspectZookeeperFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
+async function resolveSource(
+  { files: argument, identity }: InspectZookeeperFlags,
+  openStore: StoreOpener,
+): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
   const looksLikeBackup = argument === 'latest' || isBackupId(argument)
   if (!looksLikeBackup || existsSync(argument)) return { files: argument }
 
-  const storedFiles = await (await import('./stored.ts')).openStoredZookeeperFiles(argument, accessFlags)
+  const { openStoredZookeeperFiles } = await import('./stored.ts')
+  const storedFiles = await openStoredZookeeperFiles(await openStore(), argument, identity)
   return { files: storedFiles.backup, stored: storedFiles }
 }
 

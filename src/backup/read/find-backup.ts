@@ -2,7 +2,6 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
@@ -39,8 +38,10 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: 
     const manifest = catalogEntry.kind === 'whole' ? catalogEntry.manifest : undefined
     if (manifest && (isNewest ? isBackupOfEmptyTree(manifest) : !isBackupWithZnodes(manifest))) continue
     if (!isNewest)
-      writeStderr(
-        `${wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestBackupName}, ${emptyTreeText}.`).join('\n')}\n`,
+      ctx.reporter.note(
+        wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestBackupName}, ${emptyTreeText}.`).join(
+          '\n',
+        ),
       )
     return catalogEntry.backup
   }

@@ -1,6 +1,5 @@
 // Chooses the store to read a backup from, if nobody has named one.
 import { errorMessage } from '../../base/errors.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
@@ -23,7 +22,7 @@ export interface BackupNameAndStore {
 }
 
 /**
- * Chooses the main store, unless it lacks the backup or another store has a newer good one. Prints a note on stderr if
+ * Chooses the main store, unless it lacks the backup or another store has a newer good one. Reports it if
  * it chooses another store. A backup that was deliberately removed from the main store is not taken from elsewhere.
  */
 export async function findStoreThatHasBackup(
@@ -35,7 +34,10 @@ export async function findStoreThatHasBackup(
   const copy = backupNameOrLatest === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backupNameOrLatest)
   if (!copy) return { backup: backupNameOrLatest, store }
   const reason = copy.mainStoreError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainStoreError)})`
-  printNote(`Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`)
+  printNote(
+    ctx,
+    `Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`,
+  )
   // What `latest` means beside a suspect backup depends on the command.
   return {
     backup: copy.isSuspect ? backupNameOrLatest : copy.backup,
@@ -44,7 +46,8 @@ export async function findStoreThatHasBackup(
   }
 }
 
-const printNote = (noteText: string): void => writeStderr(`${wrapReportLine(noteText).join('\n')}\n`)
+const printNote = (ctx: BackupStoreContext, noteText: string): void =>
+  ctx.reporter.note(wrapReportLine(noteText).join('\n'))
 
 interface Elsewhere {
   readonly backup: string
@@ -61,7 +64,10 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
         getBackupCatalog(getContextForStore(ctx, storeName)).then(findNewestGoodBackup),
       )
       if (!lookup)
-        printNote(`Warning: store ${storeName} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
+        printNote(
+          ctx,
+          `Warning: store ${storeName} may have a newer backup, but can't be read: ${errorMessage(error)}.`,
+        )
       const newest = lookup && getNewestIntactBackup(lookup)
       if (!newest) return []
       return [{ store: storeName, backup: newest.backup, takenAt: newest.takenAt, isSuspect: newest !== lookup.newest }]

@@ -12,7 +12,7 @@ import { fetchMasterDcosVersions } from './versions-of-masters.ts'
  * @throws DcosctlError CHECK_FAILED; StoreError
  */
 export async function showBackup(ctx: ClusterContext, backupName: string | undefined) {
-  const [backup, versions] = await Promise.all([loadAssessedBackup(ctx, backupName), fetchMasterDcosVersions(ctx.file)])
+  const [backup, versions] = await Promise.all([loadAssessedBackup(ctx, backupName), fetchMasterDcosVersions(ctx)])
   const assessed = assessBackup(backup, { running: versions })
   const { manifest, signed, verified } = assessed
   const objects = manifest.objects.map(object => ({ ...object, restoreCommand: getRestoreCommand(manifest, object) }))

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { buildSignOneBackupPlan, buildSignSeveralBackupsPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
 import { whoami } from '../../cluster/lock/whoami.ts'
@@ -41,7 +40,7 @@ export async function planSignBackup(
   const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   if (signatureStatus.by === 'trusted') return undefined
   await ensureSigningKey(ctx, printNotice)
-  const line = createProgressLine(process.stderr)
+  const line = ctx.reporter.startProgress()
   // The first signer would not trust our record, and lose its own.
   const record = signatureStatus.by !== 'unknown-signer'
   const options = { level: 'decoded', identity, drillNode: undefined, zookeeperHome: undefined, record } as const
@@ -77,7 +76,7 @@ export async function planSignAllBackups(
   const store = await ctx.store()
   const { cluster } = ctx.file
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const progressLine = createProgressLine(process.stderr)
+  const progressLine = ctx.reporter.startProgress()
   const goodManifests = await withScratchFolder(0, async scratchFolder => {
     const describeDifferences = comparer(ctx, store, identity, scratchFolder, progressLine.show)
     const verifiedManifests: Manifest[] = []

@@ -1,9 +1,7 @@
 // Runs `backup verify` for one backup or all.
 
 import { DcosctlError, usageError } from '../../base/errors.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { assertClusterHasFeature } from '../../cluster/config/cluster-kinds.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
@@ -134,7 +132,7 @@ export async function verifyBackups(
 
   const seconds = flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within)
   const deadlineMs = performance.now() + (1000 * seconds) / (flags.storeCount ?? 1)
-  if (flags.record) await ensureSigningKey(ctx, signingKeyNotice => writeStderr(`${signingKeyNotice}\n`))
+  if (flags.record) await ensureSigningKey(ctx, ctx.reporter.note)
   const outcome = await verifyUntilDeadline({ ctx, store, request: verifyRequest, all: flags.all }, names, deadlineMs)
   if (outcome.archivedNames.length === names.length) throw allArchivedError(store.where)
 
@@ -186,34 +184,30 @@ async function verifyUntilDeadline(
   deadlineMs: number,
 ): Promise<VerifyOutcome> {
   const { ctx, request, all } = job
-  const runningVersionsPromise = fetchMasterDcosVersions(ctx.file)
+  const runningVersionsPromise = fetchMasterDcosVersions(ctx)
   const results: AssessedVerificationResult[] = []
   const archivedNames: string[] = []
   const unreadable: UnreadableBackup[] = []
 
-  const progressLine = createProgressLine(process.stderr)
-  try {
-    for (const name of names) {
-      if (performance.now() >= deadlineMs) break
+  using progressLine = ctx.reporter.startProgress()
+  for (const name of names) {
+    if (performance.now() >= deadlineMs) break
 
-      const showProgress: ProgressCallback = text => progressLine.show(all ? `${name}: ${text}` : text)
-      const result = await verifyAsFarAsKeyAllows(job, name, showProgress).catch((error: unknown) => {
-        if (!all || !isFaultOfOneObject(error)) throw error
-        if (error.kind === 'archived') archivedNames.push(name)
-        else unreadable.push({ backup: name, why: error.message })
-      })
-      progressLine.show('')
-      if (!result) continue
+    const showProgress: ProgressCallback = text => progressLine.show(all ? `${name}: ${text}` : text)
+    const result = await verifyAsFarAsKeyAllows(job, name, showProgress).catch((error: unknown) => {
+      if (!all || !isFaultOfOneObject(error)) throw error
+      if (error.kind === 'archived') archivedNames.push(name)
+      else unreadable.push({ backup: name, why: error.message })
+    })
+    progressLine.show('')
+    if (!result) continue
 
-      const { manifest, signed, verification, unrecorded } = result
-      const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, request.identity))
-      const versionsToCompare = { running: await runningVersionsPromise, backupVersions }
-      const assessment = manifest && signed && assessBackup({ manifest, signed, verification }, versionsToCompare)
-      results.push({ ...result, assessment })
-      if (unrecorded !== undefined) writeStderr(`Warning: the result for ${name} could not be saved: ${unrecorded}\n`)
-    }
-  } finally {
-    progressLine.close()
+    const { manifest, signed, verification, unrecorded } = result
+    const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, request.identity))
+    const versionsToCompare = { running: await runningVersionsPromise, backupVersions }
+    const assessment = manifest && signed && assessBackup({ manifest, signed, verification }, versionsToCompare)
+    results.push({ ...result, assessment })
+    if (unrecorded !== undefined) ctx.reporter.note(`Warning: the result for ${name} could not be saved: ${unrecorded}`)
   }
 
   const leftCount = names.length - results.length - archivedNames.length - unreadable.length
@@ -233,7 +227,7 @@ async function verifyAsFarAsKeyAllows(
     error.backup = name
     if (!all) throw error
 
-    writeStderr(`Warning: ${name} is ${otherKeyText}, so only its stored bytes are checked.\n`)
+    ctx.reporter.note(`Warning: ${name} is ${otherKeyText}, so only its stored bytes are checked.`)
     const result = await verifyAndRecordBackup(ctx, store, name, { ...request, level: 'stored' }, showProgress)
     return { ...result, short: otherKeyText }
   }

@@ -1,5 +1,6 @@
 // The context that actions and checks work with: cluster file, nodes, services and store.
 
+import type { Reporter } from '../../base/reporter.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { HttpService, ServiceResponse } from '../../clients/http/service.ts'
@@ -43,6 +44,7 @@ export interface ClusterContext {
   readonly file: ClusterFile
   readonly hosts: HostPool
   readonly cache: ContextCache
+  readonly reporter: Reporter
   /** Set only for planning: the answers that it shares. See `../discovery/request-cache.ts`. */
   readonly survey?: ContextCache | undefined
   /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
@@ -84,7 +86,10 @@ export interface ClusterContext {
 export type NodeQueryContext = Pick<ClusterContext, 'hosts' | 'cache' | 'survey'>
 
 /** The part of the context that is needed to read backups. */
-export type BackupStoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
+export type BackupStoreContext = Pick<
+  ClusterContext,
+  'file' | 'signing' | 'store' | 'copy' | 'stateFolder' | 'reporter'
+>
 
 /** Returns the SSH connection settings for a node, from the cluster file. */
 export function getSshTarget(

@@ -1,47 +1,16 @@
-// Opens the cluster file and its store, without loading SSH or ZooKeeper.
+// Opens the store and the signing keys of a cluster file, without loading SSH or ZooKeeper.
 
 import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { trackWait } from '../../base/text/pending-waits.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { getUserName } from '../../base/user-name.ts'
 import { getStateFolder } from '../../engine/runs.ts'
 import type { Store } from '../../store/store.ts'
-import {
-  assertClusterHasFeature,
-  type FlagsWithRequiredClusterFeature,
-  requiredClusterFeatureKey,
-} from '../config/cluster-kinds.ts'
-import { listConfigLocations, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { openGivenSigningKey, openSigningKeys, type SigningKeys } from '../config/signing.ts'
-
-export interface ConfigFlag extends FlagsWithRequiredClusterFeature {
-  readonly config?: string | undefined
-}
-
-export interface StoreFlags extends ConfigFlag {
-  readonly store?: string | undefined
-}
-
-/**
- * Loads the cluster file and prints its warnings to stderr.
- * @throws DcosctlError USAGE with all mistakes, or if the cluster lacks what the command needs
- */
-export const loadConfig = async (flags: ConfigFlag): Promise<ClusterFile> => (await loadConfigWithPath(flags)).file
-
-export async function loadConfigWithPath(
-  flags: ConfigFlag,
-): Promise<{ readonly path: string; readonly file: ClusterFile }> {
-  const { path, file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
-  for (const warning of warnings) writeStderr(`${warning}\n`)
-  const featureRequirement = flags[requiredClusterFeatureKey]
-  if (featureRequirement) assertClusterHasFeature(file, featureRequirement.needs, featureRequirement.command)
-  return { path, file }
-}
 
 export const openAccountSigningKeys = (
   file: Pick<ClusterFile, 'signers'>,

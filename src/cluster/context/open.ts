@@ -1,7 +1,8 @@
-// Creates the ClusterContext for a cluster file. Commands use `../open.ts` instead.
+// Creates the ClusterContext for a cluster file. Commands use `cli/open-cluster.ts` instead.
 
 import { dirname } from 'node:path'
 import { refusedError } from '../../base/errors.ts'
+import type { Reporter } from '../../base/reporter.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { HostPool, LoginHistory } from '../../clients/ssh/host.ts'
@@ -23,6 +24,7 @@ import { openAccountSigningKeys, openStore } from './open-store.ts'
 export function createClusterContext(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
+  reporter: Reporter,
 ): ClusterContext & AsyncDisposable {
   const byName = new Map<NodeName, ClusterNode>()
   const poolsByNode = new Map<NodeName, HostPool>()
@@ -91,6 +93,7 @@ export function createClusterContext(
     },
     plannedNames: new Map(),
     cache: new Map(),
+    reporter,
     hosts: {
       logins,
       startClosingIdle() {

@@ -15,7 +15,7 @@ export async function withSeparateSshConnection<T>(
   nodeName: NodeName,
   useHost: (host: Host) => Promise<T>,
 ): Promise<T> {
-  await using separateClusterContext = createClusterContext(ctx.file, process.env)
+  await using separateClusterContext = createClusterContext(ctx.file, process.env, ctx.reporter)
   const clusterNode = ctx.nodes.get(nodeName)
   if (clusterNode?.role === 'agent') separateClusterContext.addAgents([clusterNode])
   return await useHost(await separateClusterContext.hosts.host(nodeName))

@@ -12,8 +12,7 @@ import {
   type MarathonSettings,
   withEnforceRoleOfGroups,
 } from '../../clients/marathon/rules/settings.ts'
-import type { ConfigFlag } from '../../cluster/context/open-store.ts'
-import { withCluster } from '../../cluster/open.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { isAppFilePath, loadAppsFromSource, readAppFiles } from './app-sources.ts'
 
 /** The output of `apps diff --json`; scripts rely on the names. */
@@ -30,17 +29,15 @@ export interface AppsDiff {
 export async function diffAppSources(
   oldSource: string,
   newSource: string,
-  flags: ConfigFlag & { readonly identity?: string | undefined },
+  identity: string | undefined,
+  inCluster: (work: (ctx: ClusterContext) => Promise<AppsDiff>) => Promise<AppsDiff>,
 ): Promise<AppsDiff> {
   if (isAppFilePath(oldSource) && isAppFilePath(newSource))
     return diffApps(await readAppFiles([oldSource]), await readAppFiles([newSource]))
   // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
   const typoPath = [oldSource, newSource].find(source => /\/|\.(json|ya?ml)$/.test(source) && !isAppFilePath(source))
-  return withCluster(flags, async ctx =>
-    diffApps(
-      await loadAppsFromSource(ctx, oldSource, flags.identity),
-      await loadAppsFromSource(ctx, newSource, flags.identity),
-    ),
+  return inCluster(async ctx =>
+    diffApps(await loadAppsFromSource(ctx, oldSource, identity), await loadAppsFromSource(ctx, newSource, identity)),
   ).catch((error: unknown) => {
     if (typoPath === undefined || !(error instanceof DcosctlError)) throw error
     throw new DcosctlError(error.code, {

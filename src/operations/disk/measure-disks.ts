@@ -3,7 +3,6 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatCount } from '../../base/text/format.ts'
-import { createProgressLine } from '../../base/text/progress-line.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
@@ -32,15 +31,13 @@ export async function measureDisks(ctx: ClusterContext, nodeSelection: NodeSelec
 
 async function measureNodes(ctx: ClusterContext, nodeNames: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
   const { measure } = getDiskStrategy(ctx)
-  const progressLine = createProgressLine(process.stderr)
+  using progressLine = ctx.reporter.startProgress()
   let doneCount = 0
   const advance = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodeNames.length, 'node')}`)
   advance()
-  const measurements = await mapParallel(nodeNames, maxParallelNodes, async (node): Promise<MeasuredNode> => {
+  return await mapParallel(nodeNames, maxParallelNodes, async (node): Promise<MeasuredNode> => {
     const disksOrError = await measure(ctx, node).catch((error: unknown) => ({ error: errorMessage(error) }))
     advance()
     return { node, ...disksOrError }
   })
-  progressLine.close()
-  return measurements
 }

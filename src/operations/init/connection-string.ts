@@ -8,6 +8,7 @@ import {
   refusedError,
   usageError,
 } from '../../base/errors.ts'
+import type { Reporter } from '../../base/reporter.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { toAdviceWithFlags } from '../../clients/zookeeper/session/login-advice.ts'
 import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
@@ -51,6 +52,7 @@ export interface ConnectedEnsemble {
  * @throws DcosctlError USAGE, REFUSED
  */
 export async function queryServersOfConnectionString(
+  reporter: Reporter,
   connectionString: string,
   zkSecurity: ZookeeperSecuritySettings | undefined,
   mayLackChroot: boolean,
@@ -68,7 +70,7 @@ export async function queryServersOfConnectionString(
     zookeeper: zkSecurity,
     ...viaSettings,
   })
-  await using ctx = createClusterContext(clusterFile, process.env)
+  await using ctx = createClusterContext(clusterFile, process.env, reporter)
   return await queryServers(ctx, parsedConnection, mayLackChroot)
 }
 

@@ -3,6 +3,7 @@
 import { isIPv4 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { Reporter } from '../../base/reporter.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosClusterName, fetchReportedLeader, mesosMasterPort } from '../../clients/mesos/master.ts'
@@ -71,9 +72,10 @@ const timeoutMs = 30_000
  */
 export async function discoverClusterFromHost(
   options: DiscoveryOptions,
-  log: (message: string) => void,
+  reporter: Reporter,
 ): Promise<DiscoveredCluster | DiscoveredEnsemble | DiscoveredPorts> {
-  await using hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
+  const log = reporter.note
+  await using hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, reporter)
   log(`Asking ${options.master} …`)
   const firstSshHost = await hostPool.reachFirst().catch(async (error: unknown) => {
     const isHere = options.expectedKind === 'zookeeper' && isLoopbackHost(options.master) && !options.jump

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { DcosctlError, describeFailure, usageError } from '../../base/errors.ts'
+import type { Reporter } from '../../base/reporter.ts'
 import { formatCount } from '../../base/text/format.ts'
 import { getSuggestedArgs, type Suggestion, suggest, toFlags } from '../../base/text/suggestion.ts'
 import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
@@ -47,7 +48,7 @@ import {
 
 type MasterFlag = 'master' | 'zookeeper' | 'connect' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
-type InitFlags = {
+export type InitFlags = {
   readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
 } & BackupSetupFlags &
   ZookeeperSecurityFlags
@@ -79,11 +80,11 @@ const nextStepSuggestion = suggest`Next, check the cluster:  dcosctl check`
 export async function initClusterFile(
   flags: InitFlags,
   dcosctlFolder: string,
-  log: (message: string) => void,
+  reporter: Reporter,
 ): Promise<InitResult> {
   const clusterFilePath = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
   try {
-    return await createClusterFile(clusterFilePath, flags, dcosctlFolder, log)
+    return await createClusterFile(clusterFilePath, flags, dcosctlFolder, reporter)
   } catch (error) {
     throw existsSync(clusterFilePath) ? error : adaptSuggestionsToInit(error, flags.master)
   }
@@ -93,7 +94,7 @@ async function createClusterFile(
   path: string,
   flags: InitFlags,
   dcosctlFolder: string,
-  log: (message: string) => void,
+  reporter: Reporter,
 ): Promise<InitResult> {
   const { zookeeper, connect, master: firstHost = zookeeper ?? connect, name } = flags
   assertNoClusterFile(path)
@@ -112,8 +113,11 @@ async function createClusterFile(
   const backups = await planBackupSetup(flags, path)
   const clusterSetup =
     connect === undefined
-      ? await discoverOverSsh(firstHost, flags, path, zkSecurity, log)
-      : setUpConnection(path, await queryServersOfConnectionString(connect, zkSecurity, recoveryOptions !== undefined))
+      ? await discoverOverSsh(firstHost, flags, path, zkSecurity, reporter)
+      : setUpConnection(
+          path,
+          await queryServersOfConnectionString(reporter, connect, zkSecurity, recoveryOptions !== undefined),
+        )
   if (recoveryOptions) {
     if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, zkSecurity)
     throw usageError(`${firstHost} is a DC/OS master, and only an ensemble can take over the id of another.`)
@@ -147,18 +151,18 @@ async function discoverOverSsh(
   flags: InitFlags,
   clusterFilePath: string,
   zkSecurity: ZookeeperSecuritySettings | undefined,
-  log: (message: string) => void,
+  reporter: Reporter,
 ) {
   const expectedKind = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
   const usesTls = zkSecurity?.tls !== undefined
   const discovery = await discoverClusterFromHost(
     { ...parseLoginTarget(loginTarget, flags), expectedKind, usesTls, newKnownHosts: `${clusterFilePath}.known_hosts` },
-    log,
+    reporter,
   )
   if ('via' in discovery) {
     const { connect, via, access, isWithoutSudo, notes } = discovery
     const viaSettings = { via, ...(access && toClusterFileSshSection(access, isWithoutSudo)) }
-    const ensemble = await queryServersOfConnectionString(connect, zkSecurity, false, viaSettings)
+    const ensemble = await queryServersOfConnectionString(reporter, connect, zkSecurity, false, viaSettings)
     return setUpConnection(clusterFilePath, { ...ensemble, notes: [...ensemble.notes, ...notes] }, viaSettings)
   }
   return 'members' in discovery ? setUpEnsemble(clusterFilePath, discovery) : setUpDcos(clusterFilePath, discovery)

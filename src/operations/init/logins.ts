@@ -1,10 +1,11 @@
 // Logs in to nodes without a cluster file, and works out the SSH settings for that file.
+
 import { appendFile } from 'node:fs/promises'
 import { isIPv6 } from 'node:net'
 import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { Reporter } from '../../base/reporter.ts'
 import { suggest } from '../../base/text/suggestion.ts'
-import { promptUser } from '../../cli/prompt-user.ts'
 import { HostKeyUnknownError, NodeUnreachableError, type OfferedHostKey } from '../../clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../clients/ssh/host.ts'
 import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../clients/ssh/host-pool.ts'
@@ -29,7 +30,7 @@ export class DiscoverySshHostPool implements HostPool {
   /** The node that discovery starts from. Its name is the host that the operator typed. */
   firstNode: NodeSshAddress
   readonly #newKnownHostsPath: string
-  readonly #log: (message: string) => void
+  readonly #reporter: Reporter
   readonly #poolByNodeName = new Map<string, HostPool>()
   readonly #pools: HostPool[] = []
   #hasProbedOtherNodes = false
@@ -38,11 +39,11 @@ export class DiscoverySshHostPool implements HostPool {
    * Creates the pool without logging in yet.
    * @param hostsPath the known_hosts file that confirmed keys are saved to
    */
-  constructor(firstHost: string, sshAccess: DiscoveredSshSettings, hostsPath: string, log: (message: string) => void) {
+  constructor(firstHost: string, sshAccess: DiscoveredSshSettings, hostsPath: string, reporter: Reporter) {
     this.access = sshAccess
     this.firstNode = { name: firstHost, host: firstHost, address: firstHost }
     this.#newKnownHostsPath = hostsPath
-    this.#log = log
+    this.#reporter = reporter
   }
 
   host(nodeName: string): Promise<Host> {
@@ -122,7 +123,7 @@ export class DiscoverySshHostPool implements HostPool {
   ): Promise<Failures | undefined> {
     const { host: firstHost } = this.firstNode
     const jumpHostSpec = this.access.user === undefined ? firstHost : `${this.access.user}@${firstHost}`
-    this.#log(`The other nodes don't answer directly. Trying through ${firstHost} …`)
+    this.#reporter.note(`The other nodes don't answer directly. Trying through ${firstHost} …`)
     const withJump = (node: NodeSshAddress): NodeSshAddress => ({ ...node, jumpHosts: jumpHostSpec })
     const loginFailures = await this.#login(nodesToRetry.map(withJump), async () =>
       (await findNextNodes()).map(withJump),
@@ -130,7 +131,7 @@ export class DiscoverySshHostPool implements HostPool {
     if (loginFailures.size === nodesToRetry.length) return undefined
     this.access = { ...this.access, jump: jumpHostSpec }
     this.firstNode = { ...this.firstNode, jumpHosts: 'none' }
-    this.#log(
+    this.#reporter.note(
       `That works. While ${firstHost} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
     )
     return loginFailures
@@ -150,8 +151,8 @@ export class DiscoverySshHostPool implements HostPool {
     const offeredKeys = [...listOfferedKeys(errorByNode), ...listOfferedKeys(nextFailures)]
     const offers = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
     if (nodes.includes(this.firstNode))
-      this.#log('Only a login there tells which other nodes exist, so their keys come later.')
-    await confirmHostKeys([...offers.values()], this.#log)
+      this.#reporter.note('Only a login there tells which other nodes exist, so their keys come later.')
+    await confirmHostKeys([...offers.values()], this.#reporter)
     await appendFile(this.#newKnownHostsPath, [...offers.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHostsPath])] }
     const failures = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
@@ -188,12 +189,14 @@ export function throwFirstLoginFailure(loginErrorByNode: Failures): void {
  * Asks whether to trust new host keys, as ssh does. Typing a fingerprint confirms that key; `yes` confirms all.
  * @throws DcosctlError REFUSED
  */
-async function confirmHostKeys(offeredKeys: readonly OfferedHostKey[], log: (message: string) => void): Promise<void> {
+async function confirmHostKeys(offeredKeys: readonly OfferedHostKey[], reporter: Reporter): Promise<void> {
   const nothingWrittenNote = 'No cluster file was written.'
-  log('These hosts are not in your known_hosts files yet:')
+  reporter.note('These hosts are not in your known_hosts files yet:')
   for (const { host, port, key } of offeredKeys.toSorted((a, b) => compareNamesNaturally(a.host, b.host)))
-    log(`  ${formatKnownHostsName(host, port)}  ${getSshKeyType(key.toString('base64'))}  ${sshKeyFingerprint(key)}`)
-  if (!process.stdin.isTTY) {
+    reporter.note(
+      `  ${formatKnownHostsName(host, port)}  ${getSshKeyType(key.toString('base64'))}  ${sshKeyFingerprint(key)}`,
+    )
+  if (!reporter.canAsk()) {
     throw new DcosctlError('REFUSED', {
       what: 'New host keys need your confirmation, and there is no terminal to ask on.',
       state: nothingWrittenNote,
@@ -203,12 +206,12 @@ async function confirmHostKeys(offeredKeys: readonly OfferedHostKey[], log: (mes
   const openFingerprints = new Set(offeredKeys.map(({ key }) => sshKeyFingerprint(key)))
   let question = 'Do you trust these keys (yes/no/[fingerprint])? '
   while (openFingerprints.size > 0) {
-    const answer = await promptUser(question)
+    const answer = await reporter.ask(question)
     if (answer?.toLowerCase() === 'yes') return
     if (!answer || answer.toLowerCase() === 'no')
       throw new DcosctlError('REFUSED', { what: 'You did not confirm the host keys.', state: nothingWrittenNote })
     question = "Please type 'yes', 'no' or the fingerprint: "
     if (openFingerprints.delete(answer)) question = `That one matches, ${openFingerprints.size} to go. ${question}`
-    else if (answer.startsWith('SHA256:')) log('None of the unconfirmed keys has that fingerprint.')
+    else if (answer.startsWith('SHA256:')) reporter.note('None of the unconfirmed keys has that fingerprint.')
   }
 }

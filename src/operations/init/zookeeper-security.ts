@@ -2,14 +2,23 @@
 
 import { resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
-import type { zookeeperSecurityFlags } from '../../cli/zookeeper-security-flags.ts'
 import { type ClusterFile, clusterFileSchema } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import { listZookeeperSecretSources } from '../../cluster/config/zookeeper-secrets.ts'
 import { loadZookeeperTlsContext } from '../../cluster/config/zookeeper-tls.ts'
 import { assertNoLeadingTilde } from './paths.ts'
 
-type TextFlag = Exclude<keyof typeof zookeeperSecurityFlags, 'tls'>
+type TextFlag =
+  | 'tls-ca'
+  | 'tls-ca-password-file'
+  | 'tls-cert'
+  | 'tls-key'
+  | 'tls-key-password-file'
+  | 'tls-server-name'
+  | 'sasl-user'
+  | 'sasl-password-file'
+  | 'digest-file'
+
 export type ZookeeperSecurityFlags = { readonly [flag in TextFlag]?: string | undefined } & { readonly tls?: boolean }
 export type ZookeeperSecuritySettings = Pick<ClusterFile['zookeeper'], 'auth' | 'sasl' | 'tls'>
 

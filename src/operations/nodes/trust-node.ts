@@ -3,7 +3,6 @@
 import { refusedError } from '../../base/errors.ts'
 import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
-import { promptUser } from '../../cli/prompt-user.ts'
 import { getUntrustedHostKey, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { getSshKeyType } from '../../clients/ssh/known-hosts.ts'
 import { replaceHostKey } from '../../clients/ssh/replace-host-key.ts'
@@ -37,7 +36,7 @@ export async function trustNodeHostKey(
   )
   if (!untrustedOfferedKey) return { node, saved: null }
   const instructions = suggest`this on the console of ${node}, or ask whoever installed it:  ${showHostKeysCommand}`
-  if (givenFingerprints === undefined && !process.stdin.isTTY)
+  if (givenFingerprints === undefined && !ctx.reporter.canAsk())
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
       prefixSuggestion('to see its fingerprints, run ', instructions),
@@ -45,7 +44,7 @@ export async function trustNodeHostKey(
     )
   const pastedFingerprintText =
     givenFingerprints ??
-    (await promptUser(
+    (await ctx.reporter.ask(
       [
         ...wrapWithoutBreakingCommand(prefixSuggestion('Run ', instructions)),
         `Paste its ${formatKeyType(untrustedOfferedKey.key)} fingerprint: `,

@@ -38,7 +38,7 @@ export async function trustNewMasterHostKeys(
   fingerprints: readonly string[],
 ): Promise<readonly TrustNodeResult[]> {
   const newKeyNodes = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
-  if (newKeyNodes.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
+  if (newKeyNodes.length > 0 && fingerprints.length === 0 && !ctx.reporter.canAsk())
     throw newHostKeysError(newKeyNodes, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
       ...newKeyNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
     )

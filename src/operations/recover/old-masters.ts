@@ -113,6 +113,7 @@ export async function listAnsweringMasters(
   await using oldMastersContext = createClusterContext(
     { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
     process.env,
+    ctx.reporter,
   )
   // It succeeds only with the old host key, the role of a master, and this cluster's id.
   const tryLogIn = (formerAddress: string) =>

@@ -1,10 +1,10 @@
 // Finds the newest good backup, to report it after a backup has failed.
 
 import { inspectStores, type StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { withClusterFromFile } from '../../cli/open-cluster.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
-import { withClusterFromFile } from '../../cluster/open.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import type { GoodBackupSummary } from '../notify/backup-notice.ts'
 

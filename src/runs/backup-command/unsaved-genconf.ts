@@ -1,8 +1,8 @@
 // Tells the operator once that backups lack the bootstrap host's genconf. Nothing has failed, so it is no warning.
 
+import { withClusterFromFile } from '../../cli/open-cluster.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'
-import { withClusterFromFile } from '../../cluster/open.ts'
 import { isFinishedBackupFolder, listBackupFolders } from '../../store/folders.ts'
 import type { Manifest } from '../../store/manifest.ts'
 

@@ -2,10 +2,10 @@
 // file in DCOSCTL_CONFIG. Prints what it came to as JSON, then goes on.
 
 import { errorMessage } from '../../../src/base/errors.ts'
-import { loadConfig } from '../../../src/cluster/context/open-store.ts'
+import { loadConfig } from '../../../src/cli/load-config.ts'
+import { withCluster } from '../../../src/cli/open-cluster.ts'
 import { acquireDiskLock } from '../../../src/cluster/lock/disks/disk-lock.ts'
 import { whoami } from '../../../src/cluster/lock/whoami.ts'
-import { withCluster } from '../../../src/cluster/open.ts'
 
 const [run = ''] = process.argv.slice(2)
 const { cluster } = await loadConfig({})

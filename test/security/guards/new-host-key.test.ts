@@ -1,8 +1,10 @@
 // `init` trusts a new host key only after a person has said so.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import * as prompt from '../../../src/cli/prompt-user.ts'
+import { terminalReporter } from '../../../src/cli/terminal-reporter.ts'
 import { HostKeyUnknownError } from '../../../src/clients/ssh/errors.ts'
 import * as ssh from '../../../src/clients/ssh/host-pool.ts'
 import { generateSshKey } from '../../../src/formats/ssh-key.ts'
@@ -22,7 +24,10 @@ test('without a terminal to ask on, no key is saved', async () => {
     async [Symbol.asyncDispose]() {},
   })
   onTestFinished(() => pool.mockRestore())
-  const logins = new DiscoverySshHostPool('m1', { user: 'core', identities: [], knownHosts: [] }, file, () => {})
+  const logins = new DiscoverySshHostPool('m1', { user: 'core', identities: [], knownHosts: [] }, file, {
+    ...terminalReporter,
+    note() {},
+  })
 
   await expect(logins.reachFirst()).rejects.toThrow('New host keys need your confirmation')
 
@@ -54,7 +59,10 @@ test.each([
   })
   const shown: string[] = []
   const access = { user: 'core', identities: [], knownHosts: [] }
-  const logins = new DiscoverySshHostPool('192.0.2.1', access, file, line => shown.push(line))
+  const logins = new DiscoverySshHostPool('192.0.2.1', access, file, {
+    ...terminalReporter,
+    note: line => shown.push(String(line)),
+  })
 
   const failures = await logins
     .reachOthers(['192.0.2.2'], async () => ['192.0.2.3'])

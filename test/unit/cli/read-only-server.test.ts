@@ -1,10 +1,12 @@
 // Whole commands at a real server that has lost its quorum, and is in read-only mode.
 // @module-tag heavy
+
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
+import { terminalReporter } from '../../../src/cli/terminal-reporter.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
 import { listConfigLocations, loadClusterFile } from '../../../src/cluster/config/load.ts'
 import { ensembleFileSchema } from '../../../src/cluster/config/schema.ts'
@@ -85,7 +87,13 @@ describe('a server in read-only mode', { ...unless(ensembleUnavailable), timeout
     const waiting = vi.fn()
     const { file } = await loadClusterFile(listConfigLocations(undefined, {}, folder))
     const options = { store: folder, encryption: 'none' } as const
-    const plan = planBackupByMethod(createClusterContext(file, {}), options, { unattended: true }, 'me', waiting)
+    const plan = planBackupByMethod(
+      createClusterContext(file, {}, terminalReporter),
+      options,
+      { unattended: true },
+      'me',
+      waiting,
+    )
     await expect(plan).rejects.toThrow('has a quorum')
     expect(waiting).toHaveBeenCalled()
   })

@@ -11,8 +11,6 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
-import { withCluster } from '../../../cluster/open.ts'
 import { fetchLiveMarathonAndAgents, noAppDefinitionsError } from '../app-sources.ts'
 import { type DefinitionFile, isEmptyDefinitionFile, iterateDefinitionFiles, type UnparsableFile } from '../files.ts'
 import { createExceptionsLookup, type LintExceptions, mergeLintExceptions, readLintExceptions } from './exceptions.ts'
@@ -85,11 +83,6 @@ async function fixFile(lintSourceFile: LintSourceFile): Promise<LintSourceFile> 
 }
 
 /** Lints the files against the cluster's agents, or all running apps if no files are given. */
-export const openClusterAndLint = (
-  flags: ConfigFlag & Pick<Options, 'exceptions'>,
-  paths: readonly string[],
-): Promise<Result> => withCluster(flags, ctx => lintAgainstCluster(ctx, paths, flags))
-
 export async function lintAgainstCluster(
   ctx: ClusterContext,
   paths: readonly string[],

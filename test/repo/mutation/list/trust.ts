@@ -178,7 +178,7 @@ export const trustMutations: readonly Mutation[] = [
     name: 'identity/new-key',
     rule: '`init` trusts a new host key only after asking you.',
     file: 'src/operations/init/logins.ts',
-    find: 'await confirmHostKeys([...offers.values()], this.#log)',
+    find: 'await confirmHostKeys([...offers.values()], this.#reporter)',
     replace: '',
     tests: ['test/security/guards/new-host-key.test.ts'],
   },

@@ -8,6 +8,7 @@ import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { listBackupsInStore } from '../../../../src/backup/copy/copy.ts'
 import { recordWrittenBackup } from '../../../../src/backup/copy/lost-backups.ts'
 import { DcosctlError, errorMessage } from '../../../../src/base/errors.ts'
+import { terminalReporter } from '../../../../src/cli/terminal-reporter.ts'
 import { clusterFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
@@ -70,7 +71,7 @@ export function site({ hasCopy = true, more = {} } = {}) {
   function host(name: string) {
     const environment = { XDG_STATE_HOME: join(folder, name), HOME: folder, PATH: process.env.PATH }
     hasKeyAlready(environment.XDG_STATE_HOME)
-    const ctx = createClusterContext(file, environment)
+    const ctx = createClusterContext(file, environment, terminalReporter)
     const complaints: string[] = []
     const warn = (line: string) => void complaints.push(line)
     const watching = { file, configPath, environment, isScheduled: false, warn }

@@ -11,6 +11,7 @@ import { gunzipSync, zstdCompressSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { type InspectZookeeperFlags, inspectZookeeper } from '../../../../src/backup/inspect/zookeeper.ts'
+import { loadStoreContext } from '../../../../src/cli/load-config.ts'
 import { serializeManifest } from '../../../../src/store/manifest.ts'
 import { launcher } from '../../../utils/launcher.ts'
 import {
@@ -42,7 +43,11 @@ async function inspected(files: string, expected: Partial<InspectZookeeperFlags>
       done()
     },
   })
-  const { error, json } = await inspectZookeeper({ files, stats: false, log: false, json: false, ...expected }, out)
+  const { error, json } = await inspectZookeeper(
+    { files, stats: false, log: false, json: false, ...expected },
+    out,
+    () => loadStoreContext({}),
+  )
   return { lines: text.split('\n').slice(0, -1), exit: error?.exitCode ?? 0, error, json }
 }
 

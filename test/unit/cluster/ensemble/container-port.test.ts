@@ -5,6 +5,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { terminalReporter } from '../../../../src/cli/terminal-reporter.ts'
 import { NodeUnreachableError, PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { connectionStringFileSchema, type EnsembleMember } from '../../../../src/cluster/config/schema.ts'
@@ -60,7 +61,7 @@ async function listen(address: string, port: number, zxid?: number): Promise<num
 
 function askVia(port: number) {
   const file = { kind: 'zookeeper', cluster, connect: `zk:${port}`, via: { zk: { container: reference } } }
-  const ctx = createClusterContext(connectionStringFileSchema.parse(file), {})
+  const ctx = createClusterContext(connectionStringFileSchema.parse(file), {}, terminalReporter)
   return async () => (await fetchZookeeperState(ctx, 'zk')).zxid
 }
 

@@ -1,7 +1,9 @@
 // The quorum of the servers that a connection string names, which may be only some of an ensemble's.
+
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import { terminalReporter } from '../../../../src/cli/terminal-reporter.ts'
 import { connectionStringFileSchema } from '../../../../src/cluster/config/schema.ts'
 import { createClusterContext } from '../../../../src/cluster/context/open.ts'
 import { zookeeperQuorumCheck } from '../../../../src/cluster/gates/zookeeper/zookeeper-quorum.ts'
@@ -36,7 +38,7 @@ test.each([
   const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect: await listen(modes) })
   const check = { type: 'zookeeper-quorum', masters: file.masters.map(({ name }) => name) } as const
 
-  const verdict = await zookeeperQuorumCheck(check, createClusterContext(file, {}), gateContextOf())
+  const verdict = await zookeeperQuorumCheck(check, createClusterContext(file, {}, terminalReporter), gateContextOf())
 
   expect(verdict).toMatchObject({ passed, observed: expect.stringContaining(observed) })
 })
@@ -44,8 +46,8 @@ test.each([
 test.each([[['standalone', 'follower']], [['leader', 'leader']]])(
   'init refuses %j as not one ensemble',
   async modes => {
-    await expect(queryServersOfConnectionString(await listen(modes), undefined, false)).rejects.toThrow(
-      'not one ensemble',
-    )
+    await expect(
+      queryServersOfConnectionString(terminalReporter, await listen(modes), undefined, false),
+    ).rejects.toThrow('not one ensemble')
   },
 )

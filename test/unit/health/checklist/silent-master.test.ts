@@ -1,15 +1,15 @@
 // A check that has not reached a master does not read as healthy.
 // @module-tag slow
 import { expect, test, vi } from 'vitest'
-import { loadConfig } from '../../../../src/cluster/context/open-store.ts'
-import { withClusterFromFile } from '../../../../src/cluster/open.ts'
+import { loadConfig } from '../../../../src/cli/load-config.ts'
+import { withClusterFromFile } from '../../../../src/cli/open-cluster.ts'
 import { runCheckCommand } from '../../../../src/health/checklist/run-checklist.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
-vi.mock(import('../../../../src/cluster/context/open-store.ts'), { spy: true })
-vi.mock(import('../../../../src/cluster/open.ts'), { spy: true })
+vi.mock(import('../../../../src/cli/load-config.ts'), { spy: true })
+vi.mock(import('../../../../src/cli/open-cluster.ts'), { spy: true })
 
 function checkWithoutMaster(flags: object) {
   const fake = fakeContext({ store: createDirectoryStore(scratch()) })

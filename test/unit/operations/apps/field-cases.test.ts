@@ -1,8 +1,10 @@
 // Definitions that went wrong for operators, without a cluster file.
 // @module-tag slow
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { withCluster } from '../../../../src/cli/open-cluster.ts'
 import { readAppFiles } from '../../../../src/operations/apps/app-sources.ts'
 import { diffAppSources } from '../../../../src/operations/apps/diff.ts'
 import { lintAppFiles } from '../../../../src/operations/apps/lint/command.ts'
@@ -13,13 +15,16 @@ const fixture = (name: string) => join(import.meta.dirname, '../../../fixtures/a
 const errorsIn = async (file: string) =>
   (await lintAppFiles([file])).findings.filter(({ severity }) => severity === 'error')
 
+const diff = (before: string, after: string) =>
+  diffAppSources(before, after, undefined, work => withCluster({ config: fixture('none.yaml') }, work))
+
 test.each(['type-left-out', 'pod', 'overlay-old-words', 'lower-case', 'persistent', 'no-role'])(
   '%s is the same as what Marathon shows',
   async name => {
     const [file, live] = [fixture(`${name}.json`), fixture(`${name}.live.json`)]
-    const [same, flags] = [{ added: [], removed: [], changed: [] }, { config: fixture('none.yaml') }]
+    const same = { added: [], removed: [], changed: [] }
 
-    expect([await diffAppSources(file, live, flags), await diffAppSources(live, file, flags)]).toEqual([same, same])
+    expect([await diff(file, live), await diff(live, file)]).toEqual([same, same])
   },
 )
 
@@ -111,15 +116,11 @@ test.each([
     return file
   }
 
-  const { changed } = await diffAppSources(await written(before), await written(after), {
-    config: fixture('none.yaml'),
-  })
+  const { changed } = await diff(await written(before), await written(after))
 
   expect(changed.flatMap(app => app.fields)).toEqual(fields)
 })
 
 test('a mistyped file is named, not the cluster file that nobody needs', async () => {
-  await expect(diffAppSources(fixture('pod.json'), 'pdo.json', { config: fixture('none.yaml') })).rejects.toThrow(
-    'There is no file or folder pdo.json.',
-  )
+  await expect(diff(fixture('pod.json'), 'pdo.json')).rejects.toThrow('There is no file or folder pdo.json.')
 })

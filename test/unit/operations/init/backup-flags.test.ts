@@ -1,5 +1,6 @@
 // `init --store`: the file is ready for backups, and mistakes are refused before any node is asked.
 // @module-tag slow
+
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -7,6 +8,7 @@ import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { describeFailure, OperationError, refusedError } from '../../../../src/base/errors.ts'
 import { suggest } from '../../../../src/base/text/suggestion.ts'
+import { terminalReporter } from '../../../../src/cli/terminal-reporter.ts'
 import { loadAgeDecrypter } from '../../../../src/cluster/config/identity-file.ts'
 import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
 import { openAccountSigningKeys, openStore } from '../../../../src/cluster/context/open-store.ts'
@@ -45,7 +47,10 @@ const at = (...path: readonly string[]): string => join(folder, ...path)
 const files = () => readdirSync(folder, { recursive: true }).toSorted()
 const written = async () => (await loadClusterFile([{ path: at('dcosctl.yaml'), isFound: false }])).file
 const typeInit = (flags: Partial<Flags>) =>
-  initClusterFile({ master: 'm1', config: at('dcosctl.yaml'), ...flags } as Flags, '/opt/dcosctl', () => {})
+  initClusterFile({ master: 'm1', config: at('dcosctl.yaml'), ...flags } as Flags, '/opt/dcosctl', {
+    ...terminalReporter,
+    note() {},
+  })
 const withNewKey = () => ({ store: at('backups'), 'new-age-key': at('age.key') })
 
 beforeEach(() => {

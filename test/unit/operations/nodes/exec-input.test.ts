@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import NodeExec from '../../../../commands/node/exec.ts'
-import { withCluster } from '../../../../src/cluster/open.ts'
+import { withCluster } from '../../../../src/cli/open-cluster.ts'
 import { execOnNodes } from '../../../../src/operations/nodes/exec.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { repository } from '../../../lab/paths.ts'
@@ -18,7 +18,7 @@ import { fakeServer } from '../../clients/ssh/fake-server.ts'
 import { makeKey } from '../../clients/ssh/keys.ts'
 import { reach } from '../../clients/ssh/reach.ts'
 
-vi.mock('../../../../src/cluster/open.ts', { spy: true })
+vi.mock('../../../../src/cli/open-cluster.ts', { spy: true })
 
 const maxBytes = 16 * 1024 * 1024
 

@@ -1,5 +1,6 @@
 // --kafka-brokers: the files of real brokers behind SSH servers on loopback, each with a folder as its only disk.
 // @module-tag heavy
+
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -15,6 +16,7 @@ import {
 import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { DcosctlError } from '../../../../../src/base/errors.ts'
+import { terminalReporter } from '../../../../../src/cli/terminal-reporter.ts'
 import { formatKnownHostsName } from '../../../../../src/clients/ssh/known-hosts.ts'
 import { connectionStringFileSchema } from '../../../../../src/cluster/config/schema.ts'
 import { createClusterContext } from '../../../../../src/cluster/context/open.ts'
@@ -58,7 +60,8 @@ async function startHosts() {
     connect: '127.0.0.1:2181',
     ssh: { user: 'ann', sudo: false, identities: [key.file], knownHosts: [at('known')], config: at('config') },
   })
-  const list = (value: string) => listReplicasOfBrokers(createClusterContext(file, {}), value.replaceAll('ROOT', root))
+  const list = (value: string) =>
+    listReplicasOfBrokers(createClusterContext(file, {}, terminalReporter), value.replaceAll('ROOT', root))
   return {
     at,
     write,

@@ -1,10 +1,12 @@
 // Opens the cluster for one command, and closes it afterwards.
-import type { ClusterFile } from './config/schema.ts'
-import type { ClusterContext } from './context/cluster-context.ts'
-import { createClusterContext } from './context/open.ts'
-import { type ConfigFlag, loadConfig } from './context/open-store.ts'
-import { addLockSuggestions } from './lock/advice.ts'
-import { explainOutageByActiveRun } from './lock/explain-outage.ts'
+
+import type { ClusterFile } from '../cluster/config/schema.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { createClusterContext } from '../cluster/context/open.ts'
+import { addLockSuggestions } from '../cluster/lock/advice.ts'
+import { explainOutageByActiveRun } from '../cluster/lock/explain-outage.ts'
+import { type ConfigFlag, loadConfig } from './load-config.ts'
+import { terminalReporter } from './terminal-reporter.ts'
 
 /**
  * Loads the cluster file and runs `useCluster` with the cluster. If it fails while another run holds the lock, the
@@ -20,7 +22,7 @@ export async function withClusterFromFile<T>(
   useCluster: (ctx: ClusterContext) => Promise<T>,
   processEnv = process.env,
 ): Promise<T> {
-  await using ctx = createClusterContext(clusterFile, processEnv)
+  await using ctx = createClusterContext(clusterFile, processEnv, terminalReporter)
   try {
     return await useCluster(ctx)
   } catch (error) {

@@ -1,9 +1,9 @@
 // Reads the input that `node exec` sends to the nodes.
 
 import { fstatSync } from 'node:fs'
-import { errorMessage, usageError } from '../../base/errors.ts'
-import { writeStderr } from '../../base/text/terminal.ts'
-import { readStreamToBuffer } from '../../store/bytes.ts'
+import { errorMessage, usageError } from '../base/errors.ts'
+import { writeStderr } from '../base/text/terminal.ts'
+import { readStreamToBuffer } from '../store/bytes.ts'
 
 /** The input is kept in memory, because each node needs all of it. */
 const maxInputMib = 16
