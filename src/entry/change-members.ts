@@ -3,9 +3,9 @@
 import { ensureSigningKey } from '../backup/create/signature-notes.ts'
 import type { ConfigFlag } from '../cli/load-config.ts'
 import { type MembershipRequest, planMembershipChange } from '../operations/members/membership/plan.ts'
-import type { PlanJson } from '../plan/dcos-plan.ts'
 import { type PlanRunFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
 import type { RunOutcomeJson } from '../runs/reports/format-run.ts'
+import type { PlanJson } from '../runs/reports/plan-json.ts'
 
 export const changeMembership = (
   runContext: RunCommand,

@@ -8,7 +8,8 @@ import { findPreparedScript } from '../operations/upgrade/bundle/plan-finish.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import { listMissingAcceptances } from '../plan/consent.ts'
 import { taskLossRisk } from '../plan/facts/tasks.ts'
-import { askFirstChecks, describeReadiness, toObstaclesJson } from './readiness.ts'
+import { askFirstChecks, describeReadiness } from './readiness.ts'
+import { toObstaclesJson } from './reports/plan-json.ts'
 
 interface Readiness {
   readonly ready: boolean

@@ -25,10 +25,6 @@ export interface Blocker {
   readonly suggestion: Suggestion | null
 }
 
-/** Returns the blockers with the names that the manual promises. */
-export const toObstaclesJson = (blockers: readonly Blocker[]) =>
-  blockers.map(({ id, message, suggestion }) => ({ id, says: message, suggestion }))
-
 export interface FirstAnswers {
   readonly blockers: readonly Blocker[]
   /** Of the checks that pass. */

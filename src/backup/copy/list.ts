@@ -25,21 +25,11 @@ import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { describeBackupsKeptInDoubt } from '../prune/kept-in-doubt.ts'
-import { backupAssessmentToJson, formatBackupTable } from '../read/report.ts'
+import { formatBackupTable } from '../read/report.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
 import { getRetentionRulesIfConfigured, listBackupsInStore } from './copy.ts'
+import { type CopyState, toBackupListJson } from './list-json.ts'
 import { findMissingBackups } from './missing.ts'
-
-type CopyState =
-  | {
-      readonly name: string
-      readonly backups: number
-      readonly missing: readonly string[]
-      readonly onlyThere: readonly string[]
-      /** The backups in `onlyThere` that were deliberately removed from the main store. */
-      readonly removed: readonly string[]
-    }
-  | { readonly name: string; readonly unknown: string }
 
 /**
  * Builds the output of `backup list`.
@@ -71,24 +61,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
       return { name, backups: listing.assessed.length, missing: listMissingNames(backups, listing), onlyThere, removed }
     }),
   )
-  const { assessed, archived, foreign, leftovers } = backups
-  const reportJson = {
-    store: store.where,
-    whole: assessed.map(({ manifest }) => manifest),
-    beforeRestores: (backups.beforeRestores ?? []).map(({ manifest }) => manifest),
-    archived,
-    damaged: [
-      ...backups.damaged,
-      ...assessed.flatMap(({ backup, problem }) => (problem?.kind === 'damaged' ? { backup, why: problem.why } : [])),
-    ],
-    foreign,
-    leftovers,
-    verified: assessed.flatMap(({ verified }) => verified ?? []),
-    signatures: assessed.map(({ backup, signed }) => ({ backup, ...signed })),
-    restorable: assessed.map(entry => ({ backup: entry.backup, ...backupAssessmentToJson(entry), lacks: entry.gaps })),
-    copies: copyStoreStates,
-  }
-  const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
+  const undeleteHint = backups.assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
   const undeleteHintLines = undeleteHint ? [undeleteHint.message, ...formatBulletPoints([undeleteHint.next])] : []
   const reportText = [
     ...(await whileSuggestingStore(toStoreFlag(only), () => [
@@ -98,7 +71,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     ...undeleteHintLines,
     ...copyStoreStates.flatMap(formatCopyState),
   ].join('\n')
-  return { text: reportText, json: reportJson, error: undefined }
+  return { text: reportText, json: toBackupListJson(store.where, backups, copyStoreStates), error: undefined }
 }
 
 function formatCopyState(copyState: CopyState): readonly Suggestion[] {

@@ -56,7 +56,7 @@ export const backupAssessmentToJson = ({
   misdated,
   manifest,
 }: BackupAssessment & Pick<AssessedBackup, 'manifest'>) => ({
-  restores,
+  restores: restores.map(({ what, can, ...unpromised }) => ({ what, can, ...unpromised })),
   isGood: problem === undefined,
   ...(manifest.doubts && { doubt: `it ${describeDoubts(manifest.doubts)}` }),
   problem: problem ? { kind: problem.kind, why: problem.why } : null,

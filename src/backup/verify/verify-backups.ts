@@ -1,5 +1,6 @@
 // Runs `backup verify` for one backup or all.
 
+import type { CommandReport } from '../../base/command-report.ts'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
@@ -26,18 +27,14 @@ import { suggestAboutLosses } from '../read/loss-advice.ts'
 import { describeRestorability } from '../read/restorable-text.ts'
 import { readBackupDcosVersions } from '../read/version-of-backup.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
+import { toVerifyJson, type UnreadableBackup, type VerifyOutcome } from './verify-json.ts'
 import {
   type BackupVerificationResult,
   type ProgressCallback,
   type VerifyBackupRequest,
   verifyAndRecordBackup,
 } from './verify-one.ts'
-import {
-  type AssessedVerificationResult,
-  formatVerification,
-  verificationError,
-  verificationToJson,
-} from './verify-text.ts'
+import { type AssessedVerificationResult, formatVerification, verificationError } from './verify-text.ts'
 
 interface VerifyFlags extends Omit<VerifyBackupRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
@@ -50,27 +47,6 @@ interface VerifyFlags extends Omit<VerifyBackupRequest, 'level' | 'identity'> {
   readonly isLevelGiven?: boolean
   /** The number of stores that share the time of `within`. */
   readonly storeCount?: number
-}
-
-type OneJson = ReturnType<typeof verificationToJson>
-
-interface UnreadableBackup {
-  readonly backup: string
-  readonly why: string
-}
-
-interface Answer {
-  readonly text: string
-  readonly json: { readonly store: string } & (
-    | OneJson
-    | {
-        readonly backups: readonly OneJson[]
-        readonly left: number
-        readonly archived: readonly string[]
-        readonly unreadable: readonly UnreadableBackup[]
-      }
-  )
-  readonly error: DcosctlError | undefined
 }
 
 export interface TypedFlags extends Omit<VerifyFlags, 'drillNode' | 'zookeeperHome' | 'record'> {
@@ -120,7 +96,7 @@ export async function verifyBackups(
   ctx: ClusterContext,
   backupName: string | undefined,
   flags: VerifyFlags,
-): Promise<Answer> {
+): Promise<CommandReport<ReturnType<typeof toVerifyJson>>> {
   const verifyRequest: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
   refuseConflictingFlags(ctx, backupName, flags, verifyRequest.level)
   if (verifyRequest.drillNode !== undefined) await refuseDuringRun(ctx)
@@ -137,7 +113,7 @@ export async function verifyBackups(
   if (outcome.archivedNames.length === names.length) throw allArchivedError(store.where)
 
   const text = formatOutcome(outcome, flags)
-  const json = outcomeToJson(store, outcome, flags)
+  const json = toVerifyJson(store.where, outcome, flags.all)
   const notVerified = listNotVerified(outcome, newestName, flags)
   const error =
     verificationError(store.where, outcome.results, notVerified) ?? (await findOpenLossError(ctx, outcome.results))
@@ -167,14 +143,6 @@ interface VerifyJob {
   readonly request: VerifyBackupRequest
   /** True with --all, where the trouble of one backup must not keep the others from being verified. */
   readonly all: boolean
-}
-
-interface VerifyOutcome {
-  readonly results: readonly AssessedVerificationResult[]
-  readonly archivedNames: readonly string[]
-  readonly unreadable: readonly UnreadableBackup[]
-  /** The number of backups that were not started before the deadline. */
-  readonly leftCount: number
 }
 
 /** Verifies one backup after the other. A backup that has begun is finished, even after the deadline. */
@@ -255,18 +223,6 @@ function formatResult(result: AssessedVerificationResult, { all }: VerifyFlags):
     return [text, ...verdict.flatMap(wrapReportLine)].join('\n')
   }
   return all ? `${result.backup}:\n${text}` : text
-}
-
-function outcomeToJson(store: Store, outcome: VerifyOutcome, { all }: VerifyFlags): Answer['json'] {
-  const [firstResult] = outcome.results
-  if (!all && firstResult) return { store: store.where, ...verificationToJson(firstResult) }
-  return {
-    store: store.where,
-    backups: outcome.results.map(verificationToJson),
-    left: outcome.leftCount,
-    archived: outcome.archivedNames,
-    unreadable: outcome.unreadable,
-  }
 }
 
 /** Lists the reasons to fail other than damage: a backup can't be read, or the newest did not reach the level. */

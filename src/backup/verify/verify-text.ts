@@ -122,23 +122,3 @@ export interface AssessedVerificationResult extends BackupVerificationResult {
   /** The backup's assessment. Undefined if the manifest can't be read. */
   readonly assessment: (BackupAssessment & ManifestWithIntegrityInfo) | undefined
 }
-
-export function verificationToJson(verificationResult: AssessedVerificationResult) {
-  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...otherFields } = verificationResult
-  return {
-    ...otherFields,
-    restores: assessment?.restores ?? [],
-    losses: assessment?.losses ?? [],
-    well: otherFields.findings.length === 0 && otherFields.signed?.by === 'trusted',
-    ...(zookeeper
-      ? {
-          zookeeper: {
-            zxid: formatHex(zookeeper.zxid),
-            znodes: zookeeper.znodes,
-            transactions: zookeeper.transactions,
-          },
-        }
-      : {}),
-    ...(drilled ? { drilled: { ...drilled, zxid: formatHex(drilled.zxid) } } : {}),
-  }
-}

@@ -24,7 +24,7 @@ import { listBackupFolders } from '../../store/folders.ts'
 import { abandonCrashedBackups } from '../abandon-crashed-backups.ts'
 import type { RunDisplayFlags, RunResult } from '../drive.ts'
 import { pauseUntilSignal } from '../interruption.ts'
-import { askFirstChecks, formatPlanReadiness, toObstaclesJson } from '../readiness.ts'
+import { askFirstChecks, type Blocker, formatPlanReadiness } from '../readiness.ts'
 import { startRun } from '../start.ts'
 import { expireBackupRuns } from './expire-runs.ts'
 import { type BackupRunResult, backUpToFirstWorkingStore } from './fail-over.ts'
@@ -181,7 +181,7 @@ const isStoreEmpty = async (ctx: ClusterContext): Promise<boolean> =>
 interface BackupPreview {
   readonly plan: DcosPlan
   readonly readiness: string
-  readonly obstacles: ReturnType<typeof toObstaclesJson>
+  readonly blockers: readonly Blocker[]
   /** The stores in which a trial of the upkeep could not delete. */
   readonly undeletableStores: readonly string[] | undefined
 }
@@ -212,7 +212,7 @@ export async function previewBackup(
       })
     const readiness = formatPlanReadiness(plan, answers)
     const undeletableStores = flags.upkeep && flags.probesStores ? await tryUpkeep(ctx, print) : undefined
-    const preview = { plan, readiness, obstacles: toObstaclesJson(answers.blockers), undeletableStores }
+    const preview = { plan, readiness, blockers: answers.blockers, undeletableStores }
     if (flags.store !== undefined) return preview
     const copyNotes = listCopyStoreNames(ctx).map(copyStore => `Afterwards it is copied to ${copyStore}.`)
     return { ...preview, plan: addNotes(plan, copyNotes) }
