@@ -5,6 +5,7 @@ import { formatDuration } from '../../base/text/durations.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { isSuspect } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, getNewestIntactBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
@@ -22,9 +23,9 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   try {
     const storeWarnings = await backupStore.check()
     const observed = storeWarnings.length > 0 ? storeWarnings.join('; ') : 'wrote, read and deleted a test object'
-    return { passed: true, observed, expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
+    return passVerdict(observed, expected, storeWarnings.join('; '))
   } catch (error) {
-    const verdict = { passed: false, observed: errorMessage(error), expected }
+    const verdict = failVerdict(errorMessage(error), expected)
     return error instanceof StoreError && error.suggestion !== undefined
       ? { ...verdict, suggestion: error.suggestion }
       : verdict
@@ -97,7 +98,7 @@ const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasSignin
 function checkBackupAge(backupOrReason: AssessedBackup | string, maxAgeSeconds: number, now: Date): CheckVerdict {
   const expected = `a verified backup at most ${formatDuration(maxAgeSeconds)} old`
   const suggestion = suggest`take a backup:  dcosctl backup`
-  if (typeof backupOrReason === 'string') return { passed: false, observed: backupOrReason, expected, suggestion }
+  if (typeof backupOrReason === 'string') return failVerdict(backupOrReason, expected, suggestion)
   const { backup, finished, manifest, signed } = backupOrReason
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
@@ -120,5 +121,5 @@ function checkBackupAge(backupOrReason: AssessedBackup | string, maxAgeSeconds: 
       ...atThisGate([`${backup} is too old`]),
     }
   const observedText = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
-  return { passed: true, observed: observedText, expected }
+  return passVerdict(observedText, expected)
 }

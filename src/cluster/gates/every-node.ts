@@ -8,6 +8,7 @@ import { formatNodeProblems } from '../../base/text/node-problems.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
 import { atThisGate } from '../../plan/override.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 
 export interface NamedProblem extends Problem {
@@ -53,7 +54,7 @@ export async function checkEveryNode(
   })
   const failures = results.filter(({ problems }) => problems.length > 0)
   const [firstFailure] = failures
-  if (!firstFailure) return { passed: true, observed: passText, expected }
+  if (!firstFailure) return passVerdict(passText, expected)
   const observed = formatNodeProblems(
     failures.map(({ node, problems }) => ({
       node,

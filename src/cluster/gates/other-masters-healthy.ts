@@ -3,6 +3,7 @@ import { suggest } from '../../base/text/suggestion.ts'
 import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import { findQuorumProblemWithout, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildZookeeperLogsCommand, listZookeeperVoters } from '../context/kind.ts'
 import { restoreReplicatedLogsSuggestion } from '../discovery/mesos/lost-logs.ts'
@@ -28,14 +29,13 @@ export const othersAreWellCheck: GateCheck<'others-are-well'> = async (
   // The plan of a reinstallation also asks as a retry, and needs the verdict on the others although its node is down.
   const isRetryInRun = isRetry && run.run !== undefined
   if (isRetryInRun && (await findNodeOutage(ctx, node, true)) === 'whole')
-    return { passed: true, observed: `${node} is down, and has to come back first`, expected }
+    return passVerdict(`${node} is down, and has to come back first`, expected)
   const quorumSize = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorumSize) {
-    return {
-      passed: false,
-      observed: `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
-      expected: `${quorumSize} masters, for a quorum`,
-    }
+    return failVerdict(
+      `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
+      `${quorumSize} masters, for a quorum`,
+    )
   }
   const [failedPeerVerdicts, runningStepVerdict] = await Promise.all([
     findProblemsOfOthers(node, others, ctx, signal),
@@ -52,7 +52,7 @@ export const othersAreWellCheck: GateCheck<'others-are-well'> = async (
       ])
   const failure = mergeFailures([...exhibitorAndZkVerdicts, ...failedPeerVerdicts], expected)
   if (!failure) {
-    const passed = runningStepVerdict ?? { passed: true, observed: describeHealthy(others), expected }
+    const passed = runningStepVerdict ?? passVerdict(describeHealthy(others), expected)
     return checkMembersHaveSameData(ctx, node, others, 'restart', passed)
   }
   if (failedPeerVerdicts.some(({ suggestion }) => suggestion === restoreReplicatedLogsSuggestion))
@@ -103,14 +103,9 @@ export const othersCanFillCheck: GateCheck<'others-can-fill'> = async ({ node, o
   ])
   if (runningStepVerdict) return runningStepVerdict
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
-    return { passed: false, observed: `without ${node}, the others have no quorum`, expected }
+    return failVerdict(`without ${node}, the others have no quorum`, expected)
   const problem = findQuorumProblemWithout(node, zookeeperStatuses)
   if (problem === undefined)
-    return checkMembersHaveSameData(ctx, node, others, 'rebuild', { passed: true, observed: expected, expected })
-  return {
-    passed: false,
-    observed: problem,
-    expected,
-    suggestion: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}`,
-  }
+    return checkMembersHaveSameData(ctx, node, others, 'rebuild', passVerdict(expected, expected))
+  return failVerdict(problem, expected, suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}`)
 }

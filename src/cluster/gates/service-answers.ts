@@ -6,6 +6,7 @@ import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions/node.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { pingMarathonOnNode } from '../discovery/marathon/marathon.ts'
 import {
@@ -19,14 +20,9 @@ export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, 
   const noAnswerReason = await explainNoAnswer(ctx, node, service)
   const observed = noAnswerReason ?? 'it answers'
   const expected = answers ? 'an answer' : 'no answer'
-  if (answers === (noAnswerReason === undefined)) return { passed: true, observed, expected }
+  if (answers === (noAnswerReason === undefined)) return passVerdict(observed, expected)
   const restartSuggestion = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
-  return {
-    passed: false,
-    observed,
-    expected,
-    suggestion: answers ? suggest`find the cause:  dcosctl status` : restartSuggestion,
-  }
+  return failVerdict(observed, expected, answers ? suggest`find the cause:  dcosctl status` : restartSuggestion)
 }
 
 /**

@@ -6,6 +6,7 @@ import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import type { HealthCheckResult, HealthFinding } from './health-check.ts'
 import type { PerNodeResult } from './health-check-data.ts'
 
@@ -39,7 +40,7 @@ export function combineNodeAnswers<T>(
       else if (problem) problems.push({ node, ...problem })
     } else problems.push({ node, message: stripNodeName(answer), isUnknown: !answer.isDown })
   }
-  if (problems.length === 0) return { passed: true, observed: sawIfHealthy, expected }
+  if (problems.length === 0) return passVerdict(sawIfHealthy, expected)
   const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
     ([sharedMessage, sameMessageProblems]) => `${formatNodes(sameMessageProblems)}: ${sharedMessage}`,
   )

@@ -9,6 +9,7 @@ import { describeLockHolder, type LockHolderInfo } from '../../cluster/lock/lock
 import { findZookeeperLockProblem, type LockProbe } from '../../cluster/lock/rights.ts'
 import { isZookeeperRefusal } from '../../cluster/lock/session.ts'
 import { getRunbookTraits, isRestoreRunbook } from '../../plan/runbooks.ts'
+import { passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const expected = 'a backup under a lock'
@@ -38,8 +39,8 @@ export const backupPossibleHealthCheck: HealthCheck = {
     const lockProblem = await lockProblemPromise
     if (backupPlanOrError.lock === 'reading')
       return lockProblem
-        ? { passed: false, unknown: true, observed: `can't tell: ${lockProblem.message}`, expected }
-        : { passed: true, observed: 'under the lock in ZooKeeper', expected }
+        ? unknownVerdict(`can't tell: ${lockProblem.message}`, expected)
+        : passVerdict('under the lock in ZooKeeper', expected)
     const lockRefusal = isZookeeperRefusal(lockProblem) ? lockProblem : undefined
     const lockKindText = backupPlanOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
     const wording = { observed: lockRefusal ? `${lockKindText}; ${lockRefusal.message}` : lockKindText, expected }
@@ -106,8 +107,7 @@ export const restoreFinishedHealthCheck: HealthCheck = {
         expected,
       }
     }
-    if (!holder || !isRestoreRunbook(holder.runbook))
-      return { passed: true, observed: 'no restore holds the lock', expected }
+    if (!holder || !isRestoreRunbook(holder.runbook)) return passVerdict('no restore holds the lock', expected)
     const { name: clusterName, id: clusterId } = ctx.file.cluster
     const suggestions =
       holder.cluster === clusterId

@@ -4,6 +4,7 @@ import { formatOpenCommand } from '../../backup/read/restorable-text.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { prefixSuggestion, suggest } from '../../base/text/suggestion.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
@@ -65,11 +66,10 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const damagedSinceLastGood = await findDamagedBackups()
       const expectedText = 'no damaged backup after the newest good one'
       const [newestDamaged] = damagedSinceLastGood
-      if (newestDamaged === undefined)
-        return { passed: true, observed: 'no new one is damaged', expected: expectedText }
+      if (newestDamaged === undefined) return passVerdict('no new one is damaged', expectedText)
       const suggestion = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
       const saw = `damaged: ${formatShortList(damagedSinceLastGood.map(({ backup }) => backup))} (${newestDamaged.why})`
-      return { passed: false, observed: saw, expected: expectedText, suggestion }
+      return failVerdict(saw, expectedText, suggestion)
     },
   },
   {
@@ -94,14 +94,12 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         ...getFailedAndExcludedComponents(newestBackup.manifest).map(({ what }) => what),
         ...newestBackup.damaged,
       ]
-      if (missingPartLabels.length === 0)
-        return { passed: true, observed: `${newestBackup.backup} has everything`, expected }
-      return {
-        passed: false,
-        observed: `${newestBackup.backup} lacks ${missingPartLabels.join(', ')}`,
+      if (missingPartLabels.length === 0) return passVerdict(`${newestBackup.backup} has everything`, expected)
+      return failVerdict(
+        `${newestBackup.backup} lacks ${missingPartLabels.join(', ')}`,
         expected,
-        suggestion: suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
-      }
+        suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
+      )
     },
   },
   {
@@ -117,14 +115,13 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const newestBackup = await getNewestBackup()
       if (!newestBackup) return noBackupFinding(expectedText)
       const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
-      if (!firstIncompleteLog) return { passed: true, observed: 'none was seen', expected: expectedText }
+      if (!firstIncompleteLog) return passVerdict('none was seen', expectedText)
       const observed = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
-      return {
-        passed: false,
+      return failVerdict(
         observed,
-        expected: expectedText,
-        suggestion: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
-      }
+        expectedText,
+        suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
+      )
     },
   },
   {
@@ -138,10 +135,9 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const expected = 'backups encrypted with age'
       const newest = await getNewestBackup()
       if (!newest) return noBackupFinding(expected)
-      if (newest.manifest.encryption !== 'none')
-        return { passed: true, observed: `${newest.backup} is encrypted`, expected }
+      if (newest.manifest.encryption !== 'none') return passVerdict(`${newest.backup} is encrypted`, expected)
       const suggestion = 'list your age public keys under `encryption` in the cluster file'
-      return { passed: false, observed: `${newest.backup} is not encrypted`, expected, suggestion }
+      return failVerdict(`${newest.backup} is not encrypted`, expected, suggestion)
     },
   },
   {
@@ -154,7 +150,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     async ask({ ctx, getNewestBackup, getVerifiedBackups }) {
       const expected = 'a backup for the keys under `encryption` that was opened'
       const { encryption: recipients = 'none' } = ctx.file
-      if (recipients === 'none') return { passed: true, observed: 'backups need no key', expected }
+      if (recipients === 'none') return passVerdict('backups need no key', expected)
       const newest = await getNewestBackup()
       if (!newest) return noBackupFinding(expected)
       const isForRecipients = ({ manifest }: AssessedBackup) =>
@@ -165,7 +161,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
         one => one.verification?.reached.opened && isForRecipients(one),
       )
       const openedOn = opened?.verification?.reached.opened?.slice(0, 10)
-      if (opened) return { passed: true, observed: `${opened.backup} was opened on ${openedOn}`, expected }
+      if (opened) return passVerdict(`${opened.backup} was opened on ${openedOn}`, expected)
       const open = formatOpenCommand({ backup: 'latest', encryption: 'age' })
       const steps = isForRecipients(newest)
         ? [suggest`open one:  ${open}`]
@@ -184,9 +180,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     async ask({ assessStore }) {
       const { observed: saw, suggestion: remedy } = await assessStore()
       const expected = 'backups outside the cluster, in a bucket that keeps versions'
-      return remedy === undefined
-        ? { passed: true, observed: saw, expected }
-        : { passed: false, observed: saw, expected, suggestion: remedy }
+      return remedy === undefined ? passVerdict(saw, expected) : failVerdict(saw, expected, remedy)
     },
   },
 ]

@@ -15,6 +15,7 @@ import { sampleAgents } from '../../cluster/discovery/mesos/sample-agents.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/nodes/node.ts'
 import type { ClusterCheck } from '../../cluster/gates/index.ts'
 import { compareNodeVersions } from '../../cluster/gates/nodes/installed-version.ts'
+import { failVerdict } from '../../plan/verdict.ts'
 import { withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
@@ -46,12 +47,11 @@ async function checkMarathon({ ctx, masters, runGate }: HealthCheckDataSource): 
   ])
   const ghosts = await findGhostTasks(ctx, frameworks, countRunningTasks(apps))
   if (ghosts.length > 0)
-    return {
-      passed: false,
-      observed: describeGhostTasks(ghosts),
-      expected: 'a task in Mesos for each instance that Marathon calls running',
-      suggestion: suggestForGhostTasks(frameworks.marathonLeader),
-    }
+    return failVerdict(
+      describeGhostTasks(ghosts),
+      'a task in Mesos for each instance that Marathon calls running',
+      suggestForGhostTasks(frameworks.marathonLeader),
+    )
 
   return onAllMasters.passed ? onAllMasters : { ...onAllMasters, severity: 'warning' }
 }

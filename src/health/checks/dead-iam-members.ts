@@ -9,6 +9,7 @@ import {
   fetchIamMembership,
   findLivingMember,
 } from '../../cluster/discovery/components/iam-members.ts'
+import { failVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
 export const withDeadIamMembers = (copiesCheck: HealthCheck): HealthCheck => ({
@@ -25,7 +26,7 @@ export const withDeadIamMembers = (copiesCheck: HealthCheck): HealthCheck => ({
     if (dead.length === 0) return finding
     const observed = [finding.observed, ...dead.map(describeDeadMember)].join('; ')
     if (!finding.passed) return { ...finding, observed }
-    const named = { passed: false, observed, expected: 'no dead member' }
+    const named = failVerdict(observed, 'no dead member')
     const ids = dead.flatMap(({ id, state }) => (state === 'dead' ? [id] : []))
     if (ids.length === 0)
       return { ...named, severity: 'note', suggestion: 'nothing clears the report of a dead member' }

@@ -4,6 +4,7 @@ import { getChroot } from '../../cluster/config/connect.ts'
 import { listTopLevelZnodes, missingChrootSuggestion } from '../../cluster/discovery/zookeeper/top-znodes.ts'
 import { formatChroot } from '../../formats/zookeeper/chroot.ts'
 import { markAllAsRequiringFeature, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { basicHealthChecks } from './basic.ts'
 import { ensembleHealthChecks } from './ensemble.ts'
@@ -21,15 +22,11 @@ const clientCanReadHealthCheck: HealthCheck = {
     const root = formatChroot(getChroot(ctx.file))
     const expected = `a session that can read ${root}`
     if (!(await fetchSrvr()).some(serverAnswer => 'value' in serverAnswer))
-      return { passed: false, unknown: true, observed: "can't tell: no server serves", expected }
+      return unknownVerdict("can't tell: no server serves", expected)
     const topZnodes = await listTopLevelZnodes(ctx)
     return topZnodes
-      ? {
-          passed: true,
-          observed: `${formatCount(topZnodes.length, 'znode')} of applications directly below ${root}`,
-          expected,
-        }
-      : { passed: false, observed: `${root} does not exist`, expected, suggestion: missingChrootSuggestion }
+      ? passVerdict(`${formatCount(topZnodes.length, 'znode')} of applications directly below ${root}`, expected)
+      : failVerdict(`${root} does not exist`, expected, missingChrootSuggestion)
   },
 }
 

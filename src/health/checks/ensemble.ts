@@ -23,6 +23,7 @@ import { suggestMovingData } from '../../cluster/host/next-boot.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { countTolerableFailures, hasQuorumWithout, isPlainMajority } from '../../plan/facts/quorum.ts'
 import { findQuorumProblem } from '../../plan/facts/zookeeper-members.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource, PerNodeResult } from '../checklist/health-check-data.ts'
@@ -150,7 +151,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
             expected,
             next: zooCfgDrift.suggestions,
           }
-        : { passed: true, observed: 'no difference', expected }
+        : passVerdict('no difference', expected)
     },
   },
   {
@@ -176,14 +177,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const quorumProblem = findQuorumProblem(memberStates)
       const expected = 'every member at the zxid of the leader'
       if (quorumProblem === undefined)
-        return {
-          passed: true,
-          observed: `${serving.length} of ${members.length} serve, and none of them lags behind`,
-          expected,
-        }
+        return passVerdict(`${serving.length} of ${members.length} serve, and none of them lags behind`, expected)
       const { lagSuggestion, knowsAllServers } = getClusterKindAdapter(ctx)
       if (memberStates.some(({ state }) => state === 'leads'))
-        return { passed: false, observed: quorumProblem, expected, suggestion: lagSuggestion }
+        return failVerdict(quorumProblem, expected, lagSuggestion)
       return serving.length === members.length && !knowsAllServers(ctx)
         ? {
             passed: false,
@@ -193,7 +190,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
             expected,
             suggestion: 'name every server in the cluster file',
           }
-        : { passed: false, unknown: true, observed: "can't tell: no leader answers", expected }
+        : unknownVerdict("can't tell: no leader answers", expected)
     },
   },
   {
@@ -218,12 +215,11 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
           ? { ...wording, passed: true }
           : { ...wording, passed: false, suggestion: suggestAdding(ctx, 'make one an observer, or add a member', 1) }
       if (criticalVoters.length === 0) return { ...wording, passed: true }
-      return {
-        passed: false,
-        observed: `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
-        expected: 'a quorum without any one member',
-        suggestion: 'change the lines group.N and weight.N in zoo.cfg',
-      }
+      return failVerdict(
+        `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
+        'a quorum without any one member',
+        'change the lines group.N and weight.N in zoo.cfg',
+      )
     },
   },
   hostCheck({

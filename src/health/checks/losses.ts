@@ -9,6 +9,7 @@ import {
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { type CountedPart, shrinkLimit } from '../../store/loss.ts'
 import type { NormalSizes } from '../../store/normal-size.ts'
 import type { CauseFoundByRule } from '../causes/cause.ts'
@@ -57,17 +58,16 @@ const askAbout = (part: CountedPart): HealthCheck['ask'] =>
     const [compared, before] = [await compareWithNormal(ctx, part, normal), normal.sizes[part]]
     if (!compared || !before)
       return part === 'jobs'
-        ? { passed: true, observed: `${normal.newest} has no jobs`, expected }
+        ? passVerdict(`${normal.newest} has no jobs`, expected)
         : cannotTell(`${normal.newest} has not counted its ${part}`, 'note')
     const { size, cause } = compared
     if (cause) return toFailure(cause)
     if (size.isInDoubt) return cannotTell('the server does not count the lasting znodes; the next backup does', 'note')
     const count = `${size.atLeast < size.atMost ? 'up to ' : ''}${formatCount(size.atMost, part.slice(0, -1))}`
-    return {
-      passed: true,
-      observed: `${count}, ${before.atMost} ${before.isAfterRestore ? 'after the last restore' : `in ${before.backup}`}`,
+    return passVerdict(
+      `${count}, ${before.atMost} ${before.isAfterRestore ? 'after the last restore' : `in ${before.backup}`}`,
       expected,
-    }
+    )
   })
 
 const appsRule = 'This fails if all of at least two are gone, or more than half and at least five.'
@@ -86,7 +86,7 @@ export const lossHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[
 
       const doubt = describeDoubtfulBackup(ctx.file, normal)
       if (doubt) return { ...toFailure(doubt), severity: 'warning' }
-      return { passed: true, observed: `no loss is open in ${normal.newest}`, expected }
+      return passVerdict(`no loss is open in ${normal.newest}`, expected)
     }),
   },
   {

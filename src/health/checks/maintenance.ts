@@ -13,6 +13,7 @@ import {
 } from '../../cluster/dcos/host-problems.ts'
 import { interruptedInstallSuggestion } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { getSuccessfulAnswerValues, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../checklist/host-checks.ts'
@@ -161,17 +162,11 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const unpinnedDockerText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
       const observed = [formatShortList(counts), unpinnedDockerText, sampleNote ?? []].flat().join('; ')
-      if (byDocker.length === 0)
-        return { passed: false, observed: 'no node answers', expected, suggestion: 'dcosctl check' }
+      if (byDocker.length === 0) return failVerdict('no node answers', expected, 'dcosctl check')
       if (byDocker.length > 1)
-        return { passed: false, observed, expected, suggestion: 'install one version everywhere, and hold its package' }
-      if (unpinnedNodes.length === 0) return withAgentGaps({ passed: true, observed, expected }, agentGaps, 'note')
-      return {
-        passed: false,
-        observed,
-        expected,
-        suggestion: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce',
-      }
+        return failVerdict(observed, expected, 'install one version everywhere, and hold its package')
+      if (unpinnedNodes.length === 0) return withAgentGaps(passVerdict(observed, expected), agentGaps, 'note')
+      return failVerdict(observed, expected, 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce')
     },
   },
 ]

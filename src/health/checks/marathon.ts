@@ -7,6 +7,7 @@ import { blueGreenReplacedVersionLabel } from '../../clients/marathon/blue-green
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import { findAppsWithoutOffers } from '../../cluster/discovery/mesos/missing-offers.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { formatSdkServices } from '../status/format-status.ts'
 import { listSdkSchedulerIds } from '../status/parts.ts'
@@ -31,14 +32,8 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
         return tasksUnhealthy > 0 ? [`${id} has ${tasksUnhealthy} unhealthy`] : []
       })
       const expected = 'all instances running, none unhealthy'
-      if (appProblems.length === 0)
-        return { passed: true, observed: `${allApps.length} apps and pods, all healthy`, expected }
-      return {
-        passed: false,
-        observed: formatShortList(appProblems),
-        expected,
-        suggestion: 'see why in the logs of its tasks',
-      }
+      if (appProblems.length === 0) return passVerdict(`${allApps.length} apps and pods, all healthy`, expected)
+      return failVerdict(formatShortList(appProblems), expected, 'see why in the logs of its tasks')
     },
   },
   {
@@ -50,11 +45,10 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/mesosphere/dcos-commons (HealthResource)',
     async ask({ fetchApps, fetchSdkServices }) {
       const expected = 'every pod ready, unless it is being deployed'
-      if (listSdkSchedulerIds(await fetchApps()).length === 0)
-        return { passed: true, observed: 'there is none', expected }
+      if (listSdkSchedulerIds(await fetchApps()).length === 0) return passVerdict('there is none', expected)
       const services = await fetchSdkServices()
       const problems = services.filter(({ state }) => state === 'unhealthy' || state === 'unknown')
-      if (problems.length === 0) return { passed: true, observed: formatSdkServices({ value: services }), expected }
+      if (problems.length === 0) return passVerdict(formatSdkServices({ value: services }), expected)
       return {
         passed: false,
         ...(problems.every(({ state }) => state === 'unknown') && { unknown: true }),
@@ -85,14 +79,9 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
           : []
       })
       const expectedText = `every deployment ends within ${maxDeployMinutes} min`
-      if (stuckDeploymentTexts.length === 0) return { passed: true, observed: 'none is stuck', expected: expectedText }
+      if (stuckDeploymentTexts.length === 0) return passVerdict('none is stuck', expectedText)
       const suggestion = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return {
-        passed: false,
-        observed: formatShortList(stuckDeploymentTexts, '; '),
-        expected: expectedText,
-        suggestion,
-      }
+      return failVerdict(formatShortList(stuckDeploymentTexts, '; '), expectedText, suggestion)
     },
   },
   {
@@ -108,14 +97,9 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       )
       const expectedText = 'no app runs beside its old version'
       const [firstUnfinishedAppId] = unfinishedAppIds
-      if (firstUnfinishedAppId === undefined) return { passed: true, observed: 'none was', expected: expectedText }
+      if (firstUnfinishedAppId === undefined) return passVerdict('none was', expectedText)
       const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstUnfinishedAppId.replace(/-next$/, '')}`
-      return {
-        passed: false,
-        observed: `unfinished: ${formatShortList(unfinishedAppIds)}`,
-        expected: expectedText,
-        suggestion: remedy,
-      }
+      return failVerdict(`unfinished: ${formatShortList(unfinishedAppIds)}`, expectedText, remedy)
     },
   },
   {
@@ -131,12 +115,12 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
         ({ waits, since }) => waits === 'for-offers' && since !== undefined && now - since.getTime() > minutes * 60_000,
       )
       const expected = `no app waits longer than ${minutes} min for an offer`
-      if (waitingApps.length === 0) return { passed: true, observed: 'none waits for long', expected }
+      if (waitingApps.length === 0) return passVerdict('none waits for long', expected)
       const waitingIds = waitingApps.map(({ appId }) => appId)
       const [withoutOffers] = await findAppsWithoutOffers(ctx, waitingIds)
       const observed = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.why}` : ''}`
       const remedy = withoutOffers?.suggestion ?? suggest`see what no agent has:  dcosctl apps lint --live`
-      return { passed: false, observed, expected, suggestion: remedy }
+      return failVerdict(observed, expected, remedy)
     },
   },
   {
@@ -149,14 +133,13 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     async ask({ fetchQueue }) {
       const delayedFailingApps = (await fetchQueue()).filter(({ waits }) => waits === 'after-failures')
       const expectedText = 'no app that Marathon delays after failures'
-      if (delayedFailingApps.length === 0) return { passed: true, observed: 'none is delayed', expected: expectedText }
+      if (delayedFailingApps.length === 0) return passVerdict('none is delayed', expectedText)
       const suggestion = 'see why it ended, in the logs of its last task'
-      return {
-        passed: false,
-        observed: `delayed after failures: ${formatShortList(delayedFailingApps.map(({ appId }) => appId))}`,
-        expected: expectedText,
+      return failVerdict(
+        `delayed after failures: ${formatShortList(delayedFailingApps.map(({ appId }) => appId))}`,
+        expectedText,
         suggestion,
-      }
+      )
     },
   },
   {
@@ -169,14 +152,9 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     async ask({ fetchApps }) {
       const expected = 'no image without a tag, or tagged latest'
       const unpinnedIds = (await fetchApps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
-      if (unpinnedIds.length === 0) return { passed: true, observed: 'every image has one', expected }
+      if (unpinnedIds.length === 0) return passVerdict('every image has one', expected)
       const remedy = suggest`see what to change in them:  dcosctl apps lint --live`
-      return {
-        passed: false,
-        observed: `can change at any time: ${formatShortList(unpinnedIds)}`,
-        expected,
-        suggestion: remedy,
-      }
+      return failVerdict(`can change at any time: ${formatShortList(unpinnedIds)}`, expected, remedy)
     },
   },
 ]

@@ -7,6 +7,7 @@ import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/m
 import { buildNodeLogsCommand, marathonLogsSuggestion } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
@@ -22,13 +23,8 @@ export const masterCountHealthCheck: HealthCheck = {
     const expected = `an odd number of masters, at least ${minMasterCount}`
     const observed = formatCount(masters.length, 'master')
     if (masters.length % 2 === 0)
-      return {
-        passed: false,
-        observed,
-        expected,
-        suggestion: 'compare the masters in config.yaml and in the cluster file',
-      }
-    if (masters.length >= minMasterCount) return { passed: true, observed, expected }
+      return failVerdict(observed, expected, 'compare the masters in config.yaml and in the cluster file')
+    if (masters.length >= minMasterCount) return passVerdict(observed, expected)
     const suggestion = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
     return { passed: false, observed, expected, suggestion, severity: 'warning' }
   },
@@ -46,13 +42,8 @@ export const mesosQuorumHealthCheck: HealthCheck = {
     const actualQuorum = (await fetchFlags()).quorum
     const observed = `quorum ${actualQuorum ?? 'not set'}`
     const expected = `quorum ${expectedQuorum} of ${masters.length} masters`
-    if (Number(actualQuorum) === expectedQuorum) return { passed: true, observed, expected }
-    return {
-      passed: false,
-      observed,
-      expected,
-      suggestion: 'compare the masters in config.yaml and in the cluster file',
-    }
+    if (Number(actualQuorum) === expectedQuorum) return passVerdict(observed, expected)
+    return failVerdict(observed, expected, 'compare the masters in config.yaml and in the cluster file')
   },
 }
 
@@ -102,10 +93,9 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
       canLaunchTasks ? [] : [name],
     )
     const expected = 'no framework disconnected or inactive'
-    if (lostFrameworks.length === 0) return { passed: true, observed: 'all are connected', expected }
+    if (lostFrameworks.length === 0) return passVerdict('all are connected', expected)
     const observed = `not connected: ${formatShortList(lostFrameworks)}`
-    if (lostFrameworks.includes('marathon'))
-      return { passed: false, observed, expected, suggestion: marathonLogsSuggestion }
+    if (lostFrameworks.includes('marathon')) return failVerdict(observed, expected, marathonLogsSuggestion)
     const suggestion = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
     return { passed: false, observed, expected, suggestion, severity: 'warning' }
   },

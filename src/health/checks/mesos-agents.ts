@@ -4,6 +4,7 @@ import { notMeasuredWarning } from '../../base/findings.ts'
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { evaluateRespondingNodes, findMesosLeaderMetrics, withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { runLoginCheckSuggestion } from '../checklist/host-checks.ts'
@@ -25,24 +26,18 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ fetchMetrics, runGate, past: history }, limitPct) {
       const expected = 'no agent disconnected or unreachable'
       const leaderStats = findMesosLeaderMetrics(await fetchMetrics())
-      if (!leaderStats)
-        return { passed: false, observed: 'no master leads', expected, suggestion: 'dcosctl check one-mesos-leader' }
+      if (!leaderStats) return failVerdict('no master leads', expected, 'dcosctl check one-mesos-leader')
       const [connectedCount, offlineCount, lost] = ['connected', 'disconnected', 'unreachable'].map(
         connectionState => leaderStats[`master/slaves_${connectionState}`],
       )
       if (connectedCount === undefined || offlineCount === undefined || lost === undefined)
-        return {
-          passed: false,
-          observed: 'the leading master does not count them',
-          expected,
-          suggestion: 'dcosctl node list',
-        }
+        return failVerdict('the leading master does not count them', expected, 'dcosctl node list')
       const observed = `${connectedCount} connected, ${offlineCount} disconnected, ${lost} unreachable`
-      if (offlineCount + lost === 0) return { passed: true, observed, expected }
+      if (offlineCount + lost === 0) return passVerdict(observed, expected)
       // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
       // on purpose.
       const registrationVerdict = await runGate({ type: 'agents-registered', expected: 'all-known' })
-      if (registrationVerdict.passed) return { passed: true, observed: registrationVerdict.observed, expected }
+      if (registrationVerdict.passed) return passVerdict(registrationVerdict.observed, expected)
       const before = history.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? offlineCount + lost
       const isOnlyWarning =
         offlineCount + lost <= before && (offlineCount + lost) * 100 < (connectedCount + offlineCount + lost) * limitPct
@@ -105,14 +100,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
           const agentsWithoutAttribute = agents.filter(({ attributeNames }) => !attributeNames.includes(attributeName))
           return `${formatShortList(agentsWithoutAttribute.map(({ hostname }) => hostname))} without ${attributeName}`
         })
-      if (attributeProblems.length === 0)
-        return { passed: true, observed: 'no agent lacks one that most have', expected }
-      return {
-        passed: false,
-        observed: formatShortList(attributeProblems, '; '),
-        expected,
-        suggestion: 'set it when you reinstall that agent',
-      }
+      if (attributeProblems.length === 0) return passVerdict('no agent lacks one that most have', expected)
+      return failVerdict(formatShortList(attributeProblems, '; '), expected, 'set it when you reinstall that agent')
     },
   },
   {
@@ -128,19 +117,14 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const unusedRolesAndCounts = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
       const expected = 'a framework for each role that has reservations'
       if (unusedRolesAndCounts.length === 0)
-        return {
-          passed: true,
-          observed: `${formatCount(countByRole.size, 'role')} with reservations, all in use`,
-          expected,
-        }
+        return passVerdict(`${formatCount(countByRole.size, 'role')} with reservations, all in use`, expected)
       const unusedRoleTexts = unusedRolesAndCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
       const unusedRolesText = formatShortList(unusedRoleTexts, '; ')
-      return {
-        passed: false,
-        observed: unusedRolesText,
+      return failVerdict(
+        unusedRolesText,
         expected,
-        suggestion: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
-      }
+        suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
+      )
     },
   },
   {
@@ -166,9 +150,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         .map(({ resourceKind, percent }) => `${Math.round(percent)} % of the ${resourceLabels[resourceKind]}`)
         .join(', ')
       const expected = `at most ${maxReservedPercent} % reserved`
-      if (reservedPercentages.every(({ percent }) => percent <= maxReservedPercent))
-        return { passed: true, observed: saw, expected }
-      return { passed: false, observed: saw, expected, suggestion: suggest`see for whom:  dcosctl frameworks list` }
+      if (reservedPercentages.every(({ percent }) => percent <= maxReservedPercent)) return passVerdict(saw, expected)
+      return failVerdict(saw, expected, suggest`see for whom:  dcosctl frameworks list`)
     },
   },
   /**
@@ -216,14 +199,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const enabledAgents = (await fetchSummary()).agents.filter(({ isDeactivated }) => !isDeactivated)
       const expected = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
       const shortageTexts = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
-      if (shortageTexts.length === 0)
-        return { passed: true, observed: 'enough free processors, memory and disk', expected }
-      return {
-        passed: false,
-        observed: shortageTexts.join('; '),
-        expected,
-        suggestion: 'add agents, or scale apps down',
-      }
+      if (shortageTexts.length === 0) return passVerdict('enough free processors, memory and disk', expected)
+      return failVerdict(shortageTexts.join('; '), expected, 'add agents, or scale apps down')
     },
   },
 ]

@@ -17,6 +17,7 @@ import {
   suggestRewritingFiles,
   treeComparisonCheckId,
 } from '../../plan/facts/member-comparison.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const checkDefaults = {
@@ -73,26 +74,14 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
 
 function toFinding(comparison: MemberComparisonResult, agreementPrefix: string): HealthFinding {
   if (hasDivergedMembers(comparison))
-    return {
-      passed: false,
-      observed: formatDisagreement(comparison),
-      expected,
-      suggestion: suggestDisagreementFix(comparison, comparison.leader),
-    }
+    return failVerdict(formatDisagreement(comparison), expected, suggestDisagreementFix(comparison, comparison.leader))
   const { incomplete = [], leader } = comparison
   if (incomplete.length > 0)
-    return {
-      passed: false,
-      observed: formatIncompleteFiles(incomplete),
-      expected,
-      suggestion: suggestRewritingFiles(incomplete, leader),
-    }
-  if (comparison.notCompared.length > 0)
-    return { passed: false, unknown: true, observed: formatUncomparedMembers(comparison), expected }
+    return failVerdict(formatIncompleteFiles(incomplete), expected, suggestRewritingFiles(incomplete, leader))
+  if (comparison.notCompared.length > 0) return unknownVerdict(formatUncomparedMembers(comparison), expected)
   const [agreeingNames = []] = comparison.groups
-  return {
-    passed: true,
-    observed: agreeingNames.length > 1 ? `${agreementPrefix} ${formatFullList(agreeingNames)}` : 'there is one server',
+  return passVerdict(
+    agreeingNames.length > 1 ? `${agreementPrefix} ${formatFullList(agreeingNames)}` : 'there is one server',
     expected,
-  }
+  )
 }

@@ -3,6 +3,7 @@
 import { notMeasuredWarning } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { evaluateRespondingNodes } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { defineMasterHostCheck, runLoginCheckSuggestion } from '../checklist/host-checks.ts'
@@ -28,20 +29,19 @@ export const securityHealthChecks: readonly HealthCheck[] = [
       const expected = 'a login for port 5050, or a firewall in front of it'
       if (mesosMasterFlags.authenticate_http_readwrite === 'true') {
         const allowsAll = (mesosMasterFlags.authorizers ?? 'local') === 'local' && mesosMasterFlags.acls === undefined
-        if (!allowsAll) return { passed: true, observed: 'only users with permission can stop frameworks', expected }
+        if (!allowsAll) return passVerdict('only users with permission can stop frameworks', expected)
         const suggestion = 'restrict teardown_frameworks in the acls of Mesos'
-        return { passed: false, observed: 'every user with a login can stop frameworks', expected, suggestion }
+        return failVerdict('every user with a login can stop frameworks', expected, suggestion)
       }
       const mastersWithoutLogin = await findOpenMasters('mesos')
       if (mastersWithoutLogin.length === 0)
-        return { passed: true, observed: "Mesos needs no login, but this host can't reach port 5050", expected }
+        return passVerdict("Mesos needs no login, but this host can't reach port 5050", expected)
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
-      return {
-        passed: false,
-        observed: `port 5050 of ${mastersWithoutLogin.join(', ')} needs no login and is open to this host`,
+      return failVerdict(
+        `port 5050 of ${mastersWithoutLogin.join(', ')} needs no login and is open to this host`,
         expected,
-        suggestion: remedy,
-      }
+        remedy,
+      )
     },
   },
   {
@@ -54,10 +54,9 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     async ask({ findOpenMasters }) {
       const expected = 'a login for port 8181 of the masters, or a firewall in front of it'
       const openNodes = await findOpenMasters('exhibitor')
-      if (openNodes.length === 0)
-        return { passed: true, observed: 'this host gets no answer without SSH or a login', expected }
+      if (openNodes.length === 0) return passVerdict('this host gets no answer without SSH or a login', expected)
       const suggestion = 'let only the nodes of the cluster reach port 8181 of the masters'
-      return { passed: false, observed: `this host can reach it on ${openNodes.join(', ')}`, expected, suggestion }
+      return failVerdict(`this host can reach it on ${openNodes.join(', ')}`, expected, suggestion)
     },
   },
   defineMasterHostCheck({

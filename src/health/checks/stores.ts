@@ -2,6 +2,7 @@
 
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
 import { suggest } from '../../base/text/suggestion.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
@@ -39,7 +40,7 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
       const healthyText = 'none that this host wrote is missing'
       return (
         findStoreProblem(storeStatuses, ['lost'], expected) ??
-        (unreachable ? { ...unreachable, severity: 'warning' } : { passed: true, observed: healthyText, expected })
+        (unreachable ? { ...unreachable, severity: 'warning' } : passVerdict(healthyText, expected))
       )
     },
   },
@@ -53,14 +54,10 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     async ask({ getStores }) {
       const storeStatuses = await getStores()
       const expected = 'the newest good backup in every store'
-      if (storeStatuses.length < 2) return { passed: true, observed: 'there is no second store', expected }
+      if (storeStatuses.length < 2) return passVerdict('there is no second store', expected)
       const observed = `no store is behind: ${storeStatuses.map(({ name }) => name).join(', ')}`
       return (
-        findStoreProblem(storeStatuses, ['unreachable', 'behind', 'lost'], expected) ?? {
-          passed: true,
-          observed,
-          expected,
-        }
+        findStoreProblem(storeStatuses, ['unreachable', 'behind', 'lost'], expected) ?? passVerdict(observed, expected)
       )
     },
   },
@@ -74,14 +71,13 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     async ask({ getSchedule }) {
       const schedule = await getSchedule()
       const expected = 'a schedule that works, if this host has one'
-      if (!schedule) return { passed: true, observed: 'none is installed on this host', expected }
-      if (schedule.problems.length === 0) return { passed: true, observed: `scheduled: ${schedule.cron}`, expected }
-      return {
-        passed: false,
-        observed: schedule.problems.join('; '),
+      if (!schedule) return passVerdict('none is installed on this host', expected)
+      if (schedule.problems.length === 0) return passVerdict(`scheduled: ${schedule.cron}`, expected)
+      return failVerdict(
+        schedule.problems.join('; '),
         expected,
-        suggestion: schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
-      }
+        schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
+      )
     },
   },
 ]

@@ -4,6 +4,7 @@ import { formatDuration } from '../../base/text/durations.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import type { MetricsReading } from '../checklist/history.ts'
 import {
@@ -43,9 +44,7 @@ const defineTrendCheck = ({ expected, suggestion: remedy, judge, ...checkFields 
       return { passed: false, observed: 'nothing to compare with', expected, suggestion, severity: 'note' }
     }
     const observed = `${trendResult.observed} in ${formatDuration(Math.round(getMinutesBetweenReadings(periodReadings)) * 60)}`
-    return trendResult.isWorse
-      ? { passed: false, observed, expected, suggestion: remedy }
-      : { passed: true, observed, expected }
+    return trendResult.isWorse ? failVerdict(observed, expected, remedy) : passVerdict(observed, expected)
   },
 })
 

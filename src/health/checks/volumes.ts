@@ -2,6 +2,7 @@
 
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { uniqueSuggestions } from '../../base/text/suggestion.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { withAgentGaps } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 import { findVolumeProblems } from '../volumes.ts'
@@ -19,8 +20,7 @@ export const volumesKnownHealthCheck: HealthCheck = {
     const expected = 'a scheduler for each volume, and a volume for each instance that has had one'
     const unseen = silentNodes.length > 0 ? `; no answer from ${formatShortList(silentNodes)}` : ''
     const count = formatCount(volumeCount, 'persistent volume') + unseen
-    if (causes.length === 0)
-      return withAgentGaps({ passed: true, observed: count, expected }, { silentAgents }, 'warning')
+    if (causes.length === 0) return withAgentGaps(passVerdict(count, expected), { silentAgents }, 'warning')
     const observed = causes.map(({ message }) => message).join(' ')
     return { passed: false, observed, expected, next: uniqueSuggestions(causes.flatMap(({ next }) => next)) }
   },

@@ -1,6 +1,7 @@
 // Checks the largest data and the longest list of children of any znode, as the newest backup has recorded them.
 
 import { suggest } from '../../base/text/suggestion.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { findZookeeperContent } from '../../store/restorable.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
@@ -54,6 +55,6 @@ export const znodeSizeHealthCheck: HealthCheck = {
       return { passed: false, observed, expected, suggestion: takeBackup, severity: 'note' }
     }
 
-    return { passed: true, observed: dataText, expected }
+    return passVerdict(dataText, expected)
   },
 }

@@ -4,6 +4,7 @@ import { notMeasuredWarning } from '../../base/findings.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../checklist/combine-answers.ts'
 import type { HealthCheck } from '../checklist/health-check.ts'
 
@@ -149,19 +150,14 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
     )
     const followerCount = masterNames.length - 1
     const expected = `${followerCount} followers in sync, no pending syncs`
-    if (followerCount === 0) return { passed: true, observed: 'there is one server', expected }
+    if (followerCount === 0) return passVerdict('there is one server', expected)
     const suggestion = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
     const [synced, pending] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
     if (synced === undefined || pending === undefined)
-      return {
-        passed: false,
-        observed: leader ? 'the leader does not report it' : 'no server leads',
-        expected,
-        suggestion,
-      }
+      return failVerdict(leader ? 'the leader does not report it' : 'no server leads', expected, suggestion)
     const observed = `${synced} of ${followerCount} in sync, ${pending} pending syncs`
     return synced >= followerCount && pending === 0
-      ? { passed: true, observed, expected }
-      : { passed: false, observed, expected, suggestion }
+      ? passVerdict(observed, expected)
+      : failVerdict(observed, expected, suggestion)
   },
 }

@@ -13,6 +13,7 @@ import type { NextBoot } from '../../cluster/host/next-boot.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { findMachineDifferences } from './same-machine-gate.ts'
 
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, { run }) => {
@@ -37,7 +38,7 @@ export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check,
   const expected = 'the same Docker, or a supported one'
   const observed = `Docker ${dockerVersion ?? 'is not installed'}`
   const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
-  if (dockerVersion === check.before.Docker || problem === undefined) return { passed: true, observed, expected }
+  if (dockerVersion === check.before.Docker || problem === undefined) return passVerdict(observed, expected)
   const suggestion = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
   return { passed: false, observed: problem, expected, suggestion, differences: [observed] }
 }
@@ -57,5 +58,5 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
       ),
     needsReboot === true && 'it still asks for a reboot',
   )
-  return { passed: true, observed: texts.join('; '), expected: 'an answer' }
+  return passVerdict(texts.join('; '), 'an answer')
 }

@@ -9,6 +9,7 @@ import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { pathToByteString } from '../../formats/zookeeper/znode-path.ts'
 import { atThisGate } from '../../plan/override.ts'
+import { passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import type { ApplicationZnodes } from '../restore/applications/application.ts'
 import { readKafkaTopic, readPartitionState } from '../restore/applications/kafka/znodes.ts'
 import { kafkaApplication } from '../restore/applications/kafka.ts'
@@ -51,23 +52,22 @@ export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async (check, ctx, {
   const expectedText = 'every replica in sync'
   const { ifBrokerOn } = check
   if (ifBrokerOn && !(await fetchBootFacts(ctx, ifBrokerOn)).hasKafkaBroker)
-    return { passed: true, observed: `no broker runs on ${ifBrokerOn}`, expected: expectedText }
+    return passVerdict(`no broker runs on ${ifBrokerOn}`, expectedText)
   const roots = ifBrokerOn ? await findKafkaRoots(ctx) : check.roots
   if (roots.length === 0)
-    return {
-      passed: true,
-      observed: 'its broker is not in this ensemble',
-      expected: expectedText,
-      warning: `the replicas of the broker on ${ifBrokerOn} were not asked`,
-    }
+    return passVerdict(
+      'its broker is not in this ensemble',
+      expectedText,
+      `the replicas of the broker on ${ifBrokerOn} were not asked`,
+    )
   const znodeCollector = new ApplicationZnodeCollector([kafkaApplication])
   const znodePatterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
   await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, znodeCollector), { signal })
   const kafkaTrees = roots.map(chroot => znodeCollector.get(kafkaApplication, chroot))
   if (kafkaTrees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
-    return { passed: false, unknown: true, observed: "Kafka's topics can't be read", expected: expectedText }
+    return unknownVerdict("Kafka's topics can't be read", expectedText)
   const laggingPartitionTexts = kafkaTrees.flatMap(listLaggingPartitions)
-  if (laggingPartitionTexts.length === 0) return { passed: true, observed: expectedText, expected: expectedText }
+  if (laggingPartitionTexts.length === 0) return passVerdict(expectedText, expectedText)
   const observed = `${formatCount(laggingPartitionTexts.length, 'partition')} not in sync: ${formatShortList(laggingPartitionTexts, ', ', 3)}`
   const suggestion = 'see that these brokers run, and let them catch up'
   return { passed: false, observed, expected: expectedText, suggestion, ...atThisGate(laggingPartitionTexts) }

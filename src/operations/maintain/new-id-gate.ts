@@ -12,6 +12,7 @@ import { describeAgentAbsence, resetAgentUnreachableTimer } from '../../cluster/
 import type { AgentResources } from '../../plan/actions/maintenance.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { sanitizeName } from '../../plan/values.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 
 export const noResources: AgentResources = { cpus: 0, mem: 0, disk: 0, reserved: [] }
 
@@ -59,7 +60,7 @@ export const machineRegisteredCheck: GateCheck<'machine-registered'> = async (ch
     }
   }
   resetAgentUnreachableTimer(ctx, node)
-  if (id === check.id) return { passed: true, observed: `${agentStatus}, with its old id`, expected }
+  if (id === check.id) return passVerdict(`${agentStatus}, with its old id`, expected)
 
   const observed = `${node} has the new id ${sanitizeName(id)}`
   const passed = { passed: true, observed, expected, newId: { node, id } }

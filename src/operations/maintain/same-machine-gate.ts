@@ -11,6 +11,7 @@ import { compareMachineStates, type MachineDifference, machineStateSchema } from
 import type { StepContext } from '../../engine/ports.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 
 const subject = 'machine'
 
@@ -46,10 +47,9 @@ export async function findMachineDifferences(
 export const sameMachineCheck: GateCheck<'same-machine'> = async ({ node }, ctx, { run }) => {
   const expected = 'the mounts, services and ports that it needs'
   const differences = await findMachineDifferences(ctx, node, run.run)
-  if (!differences)
-    return { passed: true, observed: 'not compared: it was not rebooted, or not asked before', expected }
+  if (!differences) return passVerdict('not compared: it was not rebooted, or not asked before', expected)
   const losses = differences.flatMap(({ text, matters }) => (matters ? text : []))
-  if (losses.length === 0) return { passed: true, observed: expected, expected }
+  if (losses.length === 0) return passVerdict(expected, expected)
   const suggestion = suggest`bring that back on ${node}, also for the next boot, and restart what uses it; or accept it:  ${gateOverrideCommandTemplate}`
   return {
     passed: false,

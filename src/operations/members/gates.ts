@@ -34,6 +34,7 @@ import {
 } from '../../plan/facts/zookeeper-members.ts'
 import { atThisGate } from '../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import { inspectServer } from './inspect-server.ts'
 import { findJavaProblem } from './java-version.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
@@ -53,18 +54,18 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   ])
   if (runningStepsVerdict) return runningStepsVerdict
   const isOut = memberStatuses.some(({ name, state }) => name === node && state === 'out')
-  if (wasDown && isOut) return { passed: true, observed: `${node} does not serve anyway`, expected }
+  if (wasDown && isOut) return passVerdict(`${node} does not serve anyway`, expected)
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
     const observed = `without ${node}, there is no quorum`
-    if (!isOutageAccepted) return { passed: false, observed, expected }
+    if (!isOutageAccepted) return failVerdict(observed, expected)
     // The others can't serve before it is back.
-    if (isOut) return { passed: true, observed, expected }
+    if (isOut) return passVerdict(observed, expected)
   }
   const quorumProblem = findQuorumProblemWithout(node, memberStatuses)
   const otherMemberStatuses = memberStatuses.filter(({ name }) => name !== node)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expected, otherMemberStatuses)
   const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
-  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { passed: true, observed: observedText, expected })
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', passVerdict(observedText, expected))
 }
 
 const listServing = (memberStatuses: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>
@@ -81,19 +82,8 @@ export function explainProblem(
   const downNames = listNamesInState('out', 'behind')
   const unknown = listNamesInState('unknown')
   if (downNames.length === 0 && unknown.length > 0)
-    return {
-      passed: false,
-      unknown: true,
-      observed,
-      expected,
-      suggestion: `bring ${unknown.join(' and ')} back, or within reach`,
-    }
-  return {
-    passed: false,
-    observed,
-    expected,
-    suggestion: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}`,
-  }
+    return unknownVerdict(observed, expected, `bring ${unknown.join(' and ')} back, or within reach`)
+  return failVerdict(observed, expected, suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}`)
 }
 
 export const membersServeCheck: GateCheck<'members-serve'> = async (
@@ -106,8 +96,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   const isNoneSeenServing = allMemberStatuses.every(({ state }) => state === 'out' || state === 'unknown')
   const mayServeUnseen =
     unknownNames.some(name => memberNames.includes(name)) || containsQuorum(listZookeeperVoters(ctx), unknownNames)
-  if (unlessNoneServes && isNoneSeenServing && !mayServeUnseen)
-    return { passed: true, observed: 'no member serves yet', expected: expectedText }
+  if (unlessNoneServes && isNoneSeenServing && !mayServeUnseen) return passVerdict('no member serves yet', expectedText)
   const checkedMembers = allMemberStatuses.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
   const quorumProblem = findQuorumProblem(checkedMembers)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expectedText, checkedMembers)
@@ -121,7 +110,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
       .map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`)
       .join('; ')
     // The step that should have brought the version is finished, so no resume repeats it.
-    return { passed: false, observed, expected: expectedText, suggestion: afterAbandoningRun('repeat its command') }
+    return failVerdict(observed, expectedText, afterAbandoningRun('repeat its command'))
   }
   // The gate of one member is asked every second.
   const compare = memberNames.length > 1 ? compareMemberCountsAndDigests : compareMemberZnodeCounts
@@ -138,11 +127,7 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
     }
   }
   await rereadOutdatedSetups(ctx, listServing(allMemberStatuses))
-  return {
-    passed: true,
-    observed: states.map(({ name, mode }) => `${name} ${mode}`).join(', '),
-    expected: expectedText,
-  }
+  return passVerdict(states.map(({ name, mode }) => `${name} ${mode}`).join(', '), expectedText)
 }
 
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {

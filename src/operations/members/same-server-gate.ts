@@ -11,6 +11,7 @@ import type { GateCheck } from '../../cluster/gates/checker.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import { listTraitDifferences, readServerTraits, serverTraitsSchema } from './server-traits.ts'
 
 const getSubject = (ctx: ClusterContext, node: NodeName): string =>
@@ -45,20 +46,18 @@ export const sameServerCheck: GateCheck<'same-server'> = async (check, ctx, gate
 const compareTraits: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, { run }) => {
   const expected = 'the same options, ports, logins and log, and no other unit restarted'
   const note = await readNodeNote(ctx, { node, subject: getSubject(ctx, node), run: run.run })
-  if (!note) return { passed: true, observed: 'not compared, since it could not be asked before', expected }
+  if (!note) return passVerdict('not compared, since it could not be asked before', expected)
   if (typeof note === 'string') {
     const observed = `it could not be asked before it stopped: ${note}`
     const remedy = suggest`compare ${node} with another member yourself, and go on:  ${gateOverrideCommandTemplate}`
-    return onlyReports
-      ? { passed: true, observed, expected }
-      : { passed: false, unknown: true, observed, expected, suggestion: remedy }
+    return onlyReports ? passVerdict(observed, expected) : unknownVerdict(observed, expected, remedy)
   }
   const oldTraits = serverTraitsSchema.parse(note)
   const newTraits = await readServerTraits(ctx, node)
   const traitChanges = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
   const diffText = traitChanges.join('; ') || 'nothing has changed'
-  if (onlyReports && traitChanges.length > 0) return { passed: true, observed: diffText, expected, warning: diffText }
-  if (traitChanges.length === 0) return { passed: true, observed: diffText, expected }
+  if (onlyReports && traitChanges.length > 0) return passVerdict(diffText, expected, diffText)
+  if (traitChanges.length === 0) return passVerdict(diffText, expected)
   const suggestion = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
   return { passed: false, observed: diffText, expected, suggestion, ...(newTraits && { differences: traitChanges }) }
 }

@@ -9,11 +9,12 @@ import { fetchZookeeperState } from '../../cluster/discovery/zookeeper/zookeeper
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { atThisGate } from '../../plan/override.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
   const state = await ignoreMissing(fetchZookeeperState(ctx, node), error => error instanceof PortClosedError)
   const [seen, expected] = [`zxid ${formatHex(state?.zxid ?? 0n)}`, `at least ${zxid}, as before`]
-  if (state && state.zxid >= BigInt(zxid)) return { passed: true, observed: seen, expected }
+  if (state && state.zxid >= BigInt(zxid)) return passVerdict(seen, expected)
   const { container, dataDir, dataLogDir = dataDir } = getEnsembleMember({ file: ctx.file }, node)
   const volumes = formatFullList([...new Set([dataDir, dataLogDir])])
   const putBack = container

@@ -10,6 +10,7 @@ import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { failVerdict, passVerdict } from '../../plan/verdict.ts'
 import { fetchKnownTaskIds } from '../restore/zookeeper/apps-restarted-gate.ts'
 import { listAnsweringMasters } from './old-masters.ts'
 
@@ -20,7 +21,7 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
   )
   const missingAgentNames = agents.filter(({ id }) => !returnedAgentIds.has(id)).map(({ node }) => node)
   const expectedText = `${formatCount(agents.length, 'agent')} with the old ids`
-  if (missingAgentNames[0] === undefined) return { passed: true, observed: expectedText, expected: expectedText }
+  if (missingAgentNames[0] === undefined) return passVerdict(expectedText, expectedText)
   return {
     passed: false,
     observed: `not back: ${formatShortList(missingAgentNames)}`,
@@ -35,7 +36,7 @@ export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async 
   const liveTasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
   const unknownTaskIds = liveTasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const expected = 'only tasks that the recovered data knows'
-  if (unknownTaskIds.length === 0) return { passed: true, observed: `it knows all ${liveTasks.length}`, expected }
+  if (unknownTaskIds.length === 0) return passVerdict(`it knows all ${liveTasks.length}`, expected)
   const suggestion = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
   return {
     passed: false,
@@ -70,28 +71,14 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
   )
   const expected = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedTaskCount, 'task')}`
   if (problems.length === 0)
-    return {
-      passed: true,
-      observed: `${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`,
-      expected,
-    }
-  return {
-    passed: false,
-    observed: problems.join('; '),
-    expected,
-    suggestion: suggest`see why:  ${buildNodeLogsCommand('marathon')}`,
-  }
+    return passVerdict(`${formatCount(apps.length, 'app')}, ${formatCount(runningCount, 'task')}`, expected)
+  return failVerdict(problems.join('; '), expected, suggest`see why:  ${buildNodeLogsCommand('marathon')}`)
 }
 
 export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
   const liveAddresses = await listAnsweringMasters(ctx, addresses)
   const expectedText = `no master at ${formatFullList(addresses)}`
-  if (liveAddresses.length === 0) return { passed: true, observed: 'none answers', expected: expectedText }
+  if (liveAddresses.length === 0) return passVerdict('none answers', expectedText)
   const observedText = `a master answers at ${formatFullList(liveAddresses)}`
-  return {
-    passed: false,
-    observed: observedText,
-    expected: expectedText,
-    suggestion: 'shut that machine down for good',
-  }
+  return failVerdict(observedText, expectedText, 'shut that machine down for good')
 }

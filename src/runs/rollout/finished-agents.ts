@@ -13,6 +13,7 @@ import type { GateRunInfo } from '../../engine/ports.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { estimateAgentChecksSeconds } from '../../plan/rollout-gates.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import type { FinishedAgents } from './progress.ts'
 
 const expected = "DC/OS' own checks passing"
@@ -55,5 +56,5 @@ export async function checkFinishedAgents(
   if (failed.length > maxFailures)
     return [{ ...failure, observed: maxFailures > 0 ? `${count}: ${observed}` : observed }]
   if (failed.some(({ node }) => canaries.includes(node))) return [{ ...failure, observed }]
-  return [...excused, { passed: true, observed, expected, warning: `${count}: ${observed}` }]
+  return [...excused, passVerdict(observed, expected, `${count}: ${observed}`)]
 }

@@ -15,6 +15,7 @@ import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import type { GateRunInfo } from '../../engine/ports.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { type CheckVerdict, hookNames, type NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 
 /** Returns how the hook has failed, or undefined if it has ended with 0. */
 async function runHook(
@@ -95,7 +96,7 @@ export async function askCheckHook(
   const expected = 'exit 0'
   const command = ctx.file.hooks?.check
   if (command === undefined) {
-    if (accepted?.has('hooks.check')) return { passed: true, observed: 'hooks.check was waived', expected }
+    if (accepted?.has('hooks.check')) return passVerdict('hooks.check was waived', expected)
     const missing = hookNames.filter(name => name === 'check' || (plan?.hooks?.[name] && !ctx.file.hooks?.[name]))
     const names = missing.map(name => `hooks.${name}`)
     return {
@@ -107,7 +108,7 @@ export async function askCheckHook(
     }
   }
   const failure = await runHook(ctx, command, turn, signal)
-  if (failure === undefined) return { passed: true, observed: expected, expected }
+  if (failure === undefined) return passVerdict(expected, expected)
   const observed = `hooks.check ${failure.text.replace(/\.$/, '')}`
   const exactly = `hooks.check ${failure.wholeText}`
   const withAnyTimes = nameWithAnyTimes(exactly)

@@ -17,6 +17,7 @@ import { withBatchClient } from '../../cluster/discovery/zookeeper/zookeeper-bat
 import { listAncestors } from '../../formats/zookeeper/znode-path.ts'
 import { suggestUndelete } from '../../plan/facts/undelete.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 
 /** What a scheduler has only in its memory. */
 interface Unstored {
@@ -139,6 +140,6 @@ export async function checkSchedulersAreStored(
   } catch (error) {
     signal.throwIfAborted()
     const warning = `can't tell whether the schedulers' znodes are complete: ${errorMessage(error).replace(/\.$/, '')}`
-    return [{ passed: true, observed: warning, expected, warning }]
+    return [passVerdict(warning, expected, warning)]
   }
 }

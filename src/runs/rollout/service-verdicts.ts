@@ -12,6 +12,7 @@ import type { Service } from '../../plan/facts/services.ts'
 import type { SeenTask } from '../../plan/facts/task-ledger.ts'
 import { type CheckVerdict, listDifferences } from '../../plan/types.ts'
 import { sanitizeServiceName } from '../../plan/values.ts'
+import { passVerdict, unknownVerdict } from '../../plan/verdict.ts'
 import { waitSuggestion } from './ledger.ts'
 
 /** A failure that is alone stays as it is, so that it may still flap, or only warn. */
@@ -21,7 +22,7 @@ export function mergeVerdicts(verdicts: readonly CheckVerdict[], observed: strin
   const [first, second] = serious.length > 0 ? serious : failures.slice(0, 1)
   if (first) return (second && mergeFailures(serious, first.expected)) ?? first
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
-  return { passed: true, observed, expected: verdicts[0]?.expected ?? observed, ...(warning && { warning }) }
+  return passVerdict(observed, verdicts[0]?.expected ?? observed, warning)
 }
 
 /** Passes over those that are no SDK service. */
@@ -39,10 +40,8 @@ export async function askSdkPlans(
       ctx,
       outsideRun(signal),
     ).catch(
-      (error: unknown): CheckVerdict => ({
-        ...{ passed: false, unknown: true, expected: 'its plans are complete' },
-        observed: `the plans can't be read: ${errorMessage(error)}`,
-      }),
+      (error: unknown): CheckVerdict =>
+        unknownVerdict(`the plans can't be read: ${errorMessage(error)}`, 'its plans are complete'),
     )
     if (!verdict.passed) verdicts.push({ ...verdict, observed: `in ${name}, ${verdict.observed}` })
   }
@@ -66,7 +65,7 @@ export async function askKafka(
     const { passed, unknown, observed, expected } = verdict
     const name = sanitizeServiceName(service)
     const warning = `${name} has no topics in the masters' ZooKeeper, so its replicas were not asked`
-    if (unknown) verdicts.push({ passed: true, observed, expected, warning })
+    if (unknown) verdicts.push(passVerdict(observed, expected, warning))
     else if (!passed)
       verdicts.push({
         passed,

@@ -17,6 +17,7 @@ import type { GateRunInfo } from '../../engine/ports.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { listMasterConditions } from '../../plan/rollout-conditions.ts'
 import { type CheckVerdict, listDifferences, type NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { checkFinishedAgents } from './finished-agents.ts'
 import { askCheckHook } from './hooks.ts'
 import { checkJobs } from './jobs-gate.ts'
@@ -138,8 +139,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
 ) => {
   const mayRepair = isRetry || isRepair === true
   const outage = node === undefined ? 'none' : await findNodeOutage(ctx, node, mayRepair)
-  if (isRetry && outage === 'whole')
-    return { passed: true, observed: `${node} is down, and has to come back first`, expected }
+  if (isRetry && outage === 'whole') return passVerdict(`${node} is down, and has to come back first`, expected)
   const memory = getMemory(ctx)
   const isMastersTurn = listMasterNames(ctx).includes(node ?? '')
   const isAgentsTurn = node !== undefined && !isMastersTurn
@@ -166,17 +166,13 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   const warning = [...new Set(verdicts.flatMap(verdict => verdict.warning ?? []))].join('; ')
   const isSoak = node === undefined && question.isSoaking
   const onCanaries = isSoak ? await recordSoak(ctx, run, question.watchedAgents).catch(() => []) : []
-  return {
-    passed: true,
-    observed: [
-      verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost',
-      onCanaries,
-    ]
+  return passVerdict(
+    [verdicts.length < answers.flat().length ? 'but for what you have accepted' : 'nothing is lost', onCanaries]
       .flat()
       .join('; '),
     expected,
-    ...(warning && { warning }),
-  }
+    warning,
+  )
 }
 
 /** What was broken before is not the new release's fault, and is found before the agent stops. */
@@ -189,15 +185,10 @@ export const healthyBeforeTurnCheck: GateCheck<'healthy-before-turn'> = async ({
   const failure = mergeFailures(verdicts, expected)
   if (failure)
     return (await findNodeOutage(ctx, node, isRetry)) === 'whole'
-      ? {
-          passed: true,
-          observed: 'it is down already',
-          expected,
-          warning: `${node} was down before the run reached it`,
-        }
+      ? passVerdict('it is down already', expected, `${node} was down before the run reached it`)
       : failure
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')
-  return { passed: true, observed: 'its checks pass', expected, ...(warning && { warning }) }
+  return passVerdict('its checks pass', expected, warning)
 }
 
 export const hookPassesCheck: GateCheck<'hook-passes'> = (_check, ctx, { signal, run }) =>

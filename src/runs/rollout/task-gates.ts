@@ -13,6 +13,7 @@ import { getServiceKey, isPinned, type MissingTask } from '../../plan/facts/task
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { pausesRollout } from './deleted-apps.ts'
 import { freshAnswerMs, type LedgerView, readLedger, waitSuggestion } from './ledger.ts'
 import { countExtraSeconds, describeMissingTasks, listDeclineReasons } from './missing-tasks.ts'
@@ -22,7 +23,7 @@ import { askKafka, askSdkPlans, mergeVerdicts } from './service-verdicts.ts'
 /** An app's lack may come and go, unless the task must return. A job that stays away is only a warning. */
 export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>, expected: string): CheckVerdict {
   const { missing } = view
-  if (missing.length === 0) return { passed: true, observed: expected, expected }
+  if (missing.length === 0) return passVerdict(expected, expected)
   const awaited = missing.filter(({ isApp, mustReturn }) => isApp || mustReturn)
   const observed = describeMissingTasks(awaited.length > 0 ? { ...view, missing: awaited } : view)
   if (awaited.length === 0) return { passed: false, observed, expected, onlyWarns: true }
@@ -98,7 +99,7 @@ function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readon
   const verdicts: CheckVerdict[] = []
   const warnOf = (apps: readonly CrashingApp[], text: string): void => {
     const warning = `${formatShortList(apps.map(({ name }) => name))} ${text}`
-    if (apps.length > 0) verdicts.push({ passed: true, observed: expected, expected, warning })
+    if (apps.length > 0) verdicts.push(passVerdict(expected, expected, warning))
   }
   warnOf(other, 'began to crash, on untouched agents too')
   warnOf(deployed, "began to crash after a deployment; dcosctl can't tell whether that or this run is to blame")

@@ -18,6 +18,7 @@ import { createExcuseTest } from '../../plan/facts/task-ledger.ts'
 import { describeTasks, getTaskOutcome, includesTask, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { passVerdict } from '../../plan/verdict.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import { readLedger } from './ledger.ts'
 
@@ -86,7 +87,7 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, c
     return outcomeTaskCount === 0 ? [] : [`${outcomeTaskCount} ${outcomeLabel}`]
   })
   const observed = outcomeCountTexts.join(', ') || 'there were no tasks'
-  return { passed: true, observed, expected, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${observed}` }) }
+  return passVerdict(observed, expected, taskOutcomes.includes('lost') ? `tasks: ${observed}` : undefined)
 }
 
 async function listExcused<T extends { readonly task: TaskRecord }>(

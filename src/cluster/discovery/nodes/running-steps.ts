@@ -10,6 +10,7 @@ import { findRunningStep } from '../../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../../clients/ssh/step-state.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { unknownVerdict } from '../../../plan/verdict.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { listMastersWithShell } from '../../context/kind.ts'
 
@@ -85,5 +86,5 @@ export async function checkNoRunningSteps(
     node,
     message: `can't tell whether a step runs on ${node}: ${reason}`,
   }))
-  return { passed: false, unknown: true, observed: formatNodeProblems(unaskedNodeProblems), expected: expectedText }
+  return unknownVerdict(formatNodeProblems(unaskedNodeProblems), expectedText)
 }

@@ -6,6 +6,7 @@ import { fetchAppHealth } from '../../../clients/marathon/app-health.ts'
 import { groupByAdvice, listAppsThatStopLaunches } from '../../../clients/marathon/group-by.ts'
 import { fetchWaitingCounts } from '../../../clients/marathon/waiting-instances.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { findMarathonLeader } from '../../discovery/marathon/marathon.ts'
 import type { GateCheck } from '../checker.ts'
@@ -30,7 +31,7 @@ export async function judgeGroupBy(ctx: ClusterContext, targetVersion?: string):
   const idsNow = listAppsThatStopLaunches(apps, { marathon: info.version })
   const idsLater = targetVersion === undefined ? [] : listAppsThatStopLaunches(apps, { dcos: targetVersion })
   const ids = idsNow.length > 0 ? idsNow : idsLater
-  if (ids.length === 0) return { passed: true, observed: 'no app would stop its launches', expected }
+  if (ids.length === 0) return passVerdict('no app would stop its launches', expected)
 
   const waitingCounts = idsNow.length > 0 ? await fetchWaitingCounts(marathon) : new Map<string, number>()
   const waitingIds = ids.filter(id => waitingCounts.has(id))

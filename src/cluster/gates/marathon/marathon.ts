@@ -3,6 +3,7 @@
 import { errorMessage } from '../../../base/errors.ts'
 import { formatNodeProblems } from '../../../base/text/node-problems.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { buildNodeLogsCommand } from '../../dcos/units.ts'
 import { findMarathonLeader, pingMarathonOnNode } from '../../discovery/marathon/marathon.ts'
 import { describeDisconnectedMarathon, findRegisteredFrameworks } from '../../discovery/mesos/frameworks.ts'
@@ -37,24 +38,13 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async (
     }
   const registeredFrameworks = await frameworksPromise
   const disconnectedMessage = describeDisconnectedMarathon(registeredFrameworks)
-  if (disconnectedMessage === undefined)
-    return { passed: true, observed: 'it answers, and is connected to Mesos', expected }
-  if (registeredFrameworks.marathonLeader === except)
-    return { passed: true, observed: `it answers, and ${except} leads it`, expected }
-  return {
-    passed: false,
-    observed: disconnectedMessage,
-    expected,
-    suggestion: suggestLog(registeredFrameworks.marathonLeader),
-  }
+  if (disconnectedMessage === undefined) return passVerdict('it answers, and is connected to Mesos', expected)
+  if (registeredFrameworks.marathonLeader === except) return passVerdict(`it answers, and ${except} leads it`, expected)
+  return failVerdict(disconnectedMessage, expected, suggestLog(registeredFrameworks.marathonLeader))
 }
 
 /** Passes if Marathon has a leader that answers. */
 export const marathonAnswersCheck: GateCheck<'marathon-answers'> = async (_check, ctx) => {
   const { info } = await findMarathonLeader(ctx)
-  return {
-    passed: true,
-    observed: `framework ${info.frameworkId ?? 'without an id'} answers`,
-    expected: 'an answer from the Marathon leader',
-  }
+  return passVerdict(`framework ${info.frameworkId ?? 'without an id'} answers`, 'an answer from the Marathon leader')
 }

@@ -6,6 +6,7 @@ import { isWithinGroup } from '../../../clients/marathon/ids.ts'
 import { fetchDeployments, listAffectedIds } from '../../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../../clients/marathon/waiting-deployments.ts'
 import { atThisGate } from '../../../plan/override.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { getGateTimeouts } from '../../config/time-limits.ts'
 import { createNodeServiceHttpClient, listMasterNames } from '../../context/cluster-context.ts'
 import { marathonLogsSuggestion } from '../../dcos/units.ts'
@@ -27,7 +28,7 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
   const deployments = all.filter(
     each => !of || listAffectedIds(each).some(id => of.some(group => isWithinGroup(id, group))),
   )
-  if (deployments.length === 0) return { passed: true, observed: 'none', expected: expectedText }
+  if (deployments.length === 0) return passVerdict('none', expectedText)
   const apps = [...new Set(deployments.flatMap(listAffectedIds))]
   const routineMs = getGateTimeouts(ctx.file).cluster.within * 1000
   // A start that is missing, or far ahead of this host's clock, does not show that a deployment is new.

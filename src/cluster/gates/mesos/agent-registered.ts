@@ -10,6 +10,7 @@ import { isAgentDeactivated } from '../../../plan/facts/agent-status.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { sanitizeServiceName } from '../../../plan/values.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../context/cluster-context.ts'
 import { agentIdScript } from '../../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../../dcos/units.ts'
@@ -47,15 +48,13 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
   }
   // Mesos doesn't say whether a drained agent is running.
   if ((asksAgent || isAgentDeactivated(registeredAgent)) && !(await doesAgentAnswer(ctx, node)))
-    return {
-      passed: false,
-      observed: `Mesos lists ${node}, but its agent does not answer`,
-      expected: expectedText,
-      suggestion: suggestUnitRestart(node, 'agent'),
-    }
+    return failVerdict(
+      `Mesos lists ${node}, but its agent does not answer`,
+      expectedText,
+      suggestUnitRestart(node, 'agent'),
+    )
   resetAgentUnreachableTimer(ctx, node)
-  if (registeredAgent.id === id)
-    return { passed: true, observed: `${registeredAgent.state}, ${id}`, expected: expectedText }
+  if (registeredAgent.id === id) return passVerdict(`${registeredAgent.state}, ${id}`, expectedText)
   return {
     passed: false,
     observed: `${node} is ${registeredAgent.state}, but with the new id ${registeredAgent.id}: any tasks that it ran are lost`,
@@ -74,21 +73,11 @@ export const agentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx)
   const registrationsOfNode = (await fetchAgents(ctx)).agents.filter(listed => getAgentName(ctx, listed) === node)
   const agentStanding = registrationsOfNode.find(listed => listed.id === agentIdOnDisk)?.state ?? 'not registered'
   if (agentStanding === 'not registered' || agentStanding === 'not active')
-    return {
-      passed: false,
-      observed: `${node} is ${agentStanding}`,
-      expected,
-      suggestion: suggest`find the cause:  dcosctl status`,
-    }
+    return failVerdict(`${node} is ${agentStanding}`, expected, suggest`find the cause:  dcosctl status`)
   const oldIdAgent = registrationsOfNode.find(registration => registration.id !== agentIdOnDisk)
-  if (!oldIdAgent) return { passed: true, observed: `${agentStanding}, ${agentIdOnDisk}`, expected }
+  if (!oldIdAgent) return passVerdict(`${agentStanding}, ${agentIdOnDisk}`, expected)
   const suggestion = 'wait: Mesos gives up on it within ten minutes'
-  return {
-    passed: false,
-    observed: `${node} is back, but Mesos still waits for its old id ${oldIdAgent.id}`,
-    expected,
-    suggestion,
-  }
+  return failVerdict(`${node} is back, but Mesos still waits for its old id ${oldIdAgent.id}`, expected, suggestion)
 }
 
 /**
@@ -99,14 +88,14 @@ export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id 
   const expectedText = 'unreachable, ten minutes after the change of leader'
   const { agents } = await fetchAgents(ctx)
   return agents.some(candidate => candidate.id === id && isAwaitingReregistration(candidate))
-    ? { passed: false, observed: 'the new leader still waits for it', expected: expectedText }
-    : { passed: true, observed: 'it does not', expected: expectedText }
+    ? failVerdict('the new leader still waits for it', expectedText)
+    : passVerdict('it does not', expectedText)
 }
 
 export const agentStateCheck: GateCheck<'agent-state'> = async (check, ctx) => {
   const { node, is: expectedState } = check
   const { mesos: mesosClient, id, agentStatus } = await fetchAgentStatus(ctx, check)
-  if (agentStatus === expectedState) return { passed: true, observed: agentStatus, expected: expectedState }
+  if (agentStatus === expectedState) return passVerdict(agentStatus, expectedState)
   if (agentStatus === 'draining') {
     const agentTasks = (await fetchMesosTasks(mesosClient)).filter(({ agent }) => agent === id)
     return { passed: false, expected: expectedState, ...(await describeRemainingDrain(ctx, node, agentTasks)) }
@@ -114,12 +103,7 @@ export const agentStateCheck: GateCheck<'agent-state'> = async (check, ctx) => {
   const observed = `${node} is ${agentStatus ?? 'not registered'}`
   const isAbsent = agentStatus === undefined || agentStatus === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return {
-    passed: false,
-    observed,
-    expected: expectedState,
-    suggestion: isAbsent ? suggestUnitRestart(node, 'agent') : abandonHint,
-  }
+  return failVerdict(observed, expectedState, isAbsent ? suggestUnitRestart(node, 'agent') : abandonHint)
 }
 
 /**

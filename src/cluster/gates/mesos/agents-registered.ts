@@ -6,6 +6,7 @@ import { prefixSuggestion, type Suggestion } from '../../../base/text/suggestion
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import { describeDeactivatedAgents, describeMaintenance, isAgentDeactivated } from '../../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { suggestForRunningStep } from '../../context/step-advice.ts'
 import { interruptedInstallSuggestion } from '../../dcos/interrupted-swap.ts'
@@ -60,13 +61,12 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const unidentifiedLostCount = asksAll ? unreachableCount - unreachableAgents.length : 0
   const isNoneLost = lost.length === 0 && unidentifiedLostCount <= 0
   if (inactiveNames.length === 0 && isNoneLost)
-    return {
-      passed: true,
-      observed: [`${active.size} active`, describeDeactivatedAgents(agentStates), describeMaintenance(maintenanceNames)]
+    return passVerdict(
+      [`${active.size} active`, describeDeactivatedAgents(agentStates), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
-      expected: expectedActiveText,
-    }
+      expectedActiveText,
+    )
   const [refused, lostFix] = await Promise.all([findRefusedAgents(ctx, inactiveNames), suggestLostAgentFix(ctx, lost)])
   const isRefusedOrLost = (agentName: NodeName) =>
     refused.some(({ node }) => node === agentName) || lost.some(lostAgent => getNodeName(lostAgent) === agentName)

@@ -7,6 +7,7 @@ import { fetchMaintenanceWindows, type MesosAgent } from '../../../clients/mesos
 import { fetchMesosTasks, type MesosTask } from '../../../clients/mesos/tasks.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import { sanitizeServiceName } from '../../../plan/values.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../context/cluster-context.ts'
 import { buildPostToMesosCommand } from '../../discovery/mesos/maintenance.ts'
 import { fetchAgents, findAgentOnMachine, findLeadingMaster } from '../../discovery/mesos/mesos-leader.ts'
@@ -49,7 +50,7 @@ export const canDrainCheck: GateCheck<'can-drain'> = async (check, ctx, { run })
     problems.push(
       `Mesos drains no agent that is in its maintenance schedule: ${formatShortList(scheduled.map(({ node }) => node))}`,
     )
-  if (problems.length === 0) return { passed: true, observed: 'nothing is in the way', expected }
+  if (problems.length === 0) return passVerdict('nothing is in the way', expected)
 
   const names = new Set([
     ...orphans.map(

@@ -1,6 +1,7 @@
 // Checks that the Mesos masters agree on a recovered leader, and that each has recovered the registry's log (VOTING).
 import { shell, suggest } from '../../../base/text/suggestion.ts'
 import { fetchReportedLeader, hasLostReplicatedLogQuorum } from '../../../clients/mesos/master.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { createNodeServiceHttpClient } from '../../context/cluster-context.ts'
 import { buildJournalctlCommand, buildNodeLogsCommand, buildSudoExecCommand } from '../../dcos/units.ts'
 import {
@@ -32,25 +33,20 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const suggestion = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecoveredLeaders.length > 0) {
     const notRecoveredText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
-    return { passed: false, observed: notRecoveredText, expected, suggestion }
+    return failVerdict(notRecoveredText, expected, suggestion)
   }
   const namesAsLeader =
     (name: string) =>
     ({ reportedLeader }: (typeof rows)[number]) =>
       reportedLeader === ctx.nodes.get(name)?.address || reportedLeader === name
   if (!leader && except && rows.every(namesAsLeader(except)))
-    return { passed: true, observed: `the others follow ${except}`, expected }
+    return passVerdict(`the others follow ${except}`, expected)
   if (!leader || leaders.length > 1) {
-    return {
-      passed: false,
-      observed: leader ? `${leaders.length} leaders` : 'no master is leading',
-      expected,
-      suggestion,
-    }
+    return failVerdict(leader ? `${leaders.length} leaders` : 'no master is leading', expected, suggestion)
   }
   if (hasLostReplicatedLogQuorum(leader, masterNames.length)) {
     const observed = `${leader.name} leads, but reaches only ${leader.logMemberCount} of ${masterNames.length} replicated logs: it will stop soon`
-    return { passed: false, observed, expected, suggestion: suggest`check the other masters:  dcosctl status` }
+    return failVerdict(observed, expected, suggest`check the other masters:  dcosctl status`)
   }
   const dissenters = rows.filter(row => !namesAsLeader(leader.name)(row))
   if (dissenters.length > 0) {
@@ -59,14 +55,13 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
         reportedLeader ? `${name} still names ${reportedLeader}` : `${name} names no leader`,
       )
       .join(', ')
-    return {
-      passed: false,
-      observed: `${leader.name} leads, but ${otherLeaderClaimsText}`,
+    return failVerdict(
+      `${leader.name} leads, but ${otherLeaderClaimsText}`,
       expected,
-      suggestion: 'wait a minute until all masters have noticed the new leader',
-    }
+      'wait a minute until all masters have noticed the new leader',
+    )
   }
-  return { passed: true, observed: `${leader.name} leads`, expected }
+  return passVerdict(`${leader.name} leads`, expected)
 }
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters: masterNames }, ctx) => {
@@ -74,12 +69,7 @@ export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async (
   const mastersWithLostLogs = await findMastersWithLostReplicatedLogs(ctx)
   if (mastersWithLostLogs.some(masterName => masterNames.includes(masterName))) {
     const lostLogsText = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
-    return {
-      passed: false,
-      observed: lostLogsText,
-      expected: expectedText,
-      suggestion: restoreReplicatedLogsSuggestion,
-    }
+    return failVerdict(lostLogsText, expectedText, restoreReplicatedLogsSuggestion)
   }
   return checkEveryNode(
     masterNames,

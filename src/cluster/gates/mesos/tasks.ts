@@ -14,6 +14,7 @@ import {
 import { nameFrameworkTask } from '../../../plan/memory.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../context/cluster-context.ts'
 import { hasInstalled } from '../../dcos/node.ts'
 import { identifyTask } from '../../discovery/marathon/task-snapshot.ts'
@@ -58,11 +59,11 @@ export async function checkTasksSurvive(
   if (endingTasks.length === 0) {
     const mayEndSuffix = mayEnd.size > 0 ? `, ${mayEnd.size} may end as accepted` : ''
     const observed = `${formatCount(protectedTasks.length, 'task')} will keep running${mayEndSuffix}`
-    return { verdict: { passed: true, observed, expected }, mayEnd, willEnd }
+    return { verdict: passVerdict(observed, expected), mayEnd, willEnd }
   }
   if (target && hasInstalled(await fetchNodeStatus(ctx, node), target))
     return {
-      verdict: { passed: true, observed: `${node} is done already, and is not stopped`, expected },
+      verdict: passVerdict(`${node} is done already, and is not stopped`, expected),
       mayEnd: new Set(),
       willEnd: new Set(),
     }

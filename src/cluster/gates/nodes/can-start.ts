@@ -8,6 +8,7 @@ import { agentPort } from '../../../clients/mesos/agents.ts'
 import { fetchMesosFlags } from '../../../clients/mesos/master-metrics.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { passVerdict, unknownVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../context/cluster-context.ts'
 import { dcosInstallDir } from '../../dcos/install-script.ts'
 import { dcosUnits, suggestUnitRestart } from '../../dcos/units.ts'
@@ -41,7 +42,7 @@ export const attributesKeptCheck: GateCheck<'attributes-kept'> = async (
   const nextStartConfig = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
   const notComparedText = `the agent on ${node} is not running, so its next start was not checked`
-  if (!nextStartConfig) return { passed: true, observed: notComparedText, expected, warning: notComparedText }
+  if (!nextStartConfig) return passVerdict(notComparedText, expected, notComparedText)
   const { mesos: start } = nextStartConfig
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).
   const reconfigurationPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
@@ -113,14 +114,8 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async (
   const stopped = masters.filter(master => !byMaster.has(master))
   if (!verdict.passed || stopped.length === 0) return verdict
   const observed = `Mesos is not running on ${formatShortList(stopped)}, so dcosctl can't tell how it would start`
-  if (onlyKeptSettings || mayRepairNode(isRetry, run)) return { passed: true, observed, expected, warning: observed }
-  return {
-    passed: false,
-    unknown: true,
-    observed,
-    expected,
-    suggestion: suggestUnitRestart(stopped[0] ?? '', 'mesosMaster'),
-  }
+  if (onlyKeptSettings || mayRepairNode(isRetry, run)) return passVerdict(observed, expected, observed)
+  return unknownVerdict(observed, expected, suggestUnitRestart(stopped[0] ?? '', 'mesosMaster'))
 }
 
 function findProblemsOfMaster(
@@ -195,7 +190,7 @@ async function findLockedOutAgents(ctx: ClusterContext, mesosStart: MesosStart):
 function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>): CheckVerdict {
   const allProblems = [...problemsByNode].flatMap(([node, problems]) => problems.map(problem => ({ node, problem })))
   const [first] = allProblems
-  if (!first) return { passed: true, observed: 'nothing speaks against it', expected }
+  if (!first) return passVerdict('nothing speaks against it', expected)
   const problemsByUnit = Map.groupBy(allProblems, ({ node, problem }) => `${problem.unitName} on ${node}`)
   const lines = [...problemsByUnit].map(([unitOnNodeLabel, unitProblems]) => {
     const problemMessages = unitProblems.map(({ problem }) => problem.message)

@@ -7,6 +7,7 @@ import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import { collapseNameRanges } from '../../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { interruptedInstallSuggestion } from '../../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../../dcos/master-files.ts'
@@ -33,11 +34,10 @@ export const nodeIsWellCheck: GateCheck<'node-is-well'> = async ({ node, role, v
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggestForFailedChecks(node)
-  if (problems.length > 0)
-    return { passed: false, observed: problems.join('; '), expected: expectedText, suggestion: fixSuggestion }
+  if (problems.length > 0) return failVerdict(problems.join('; '), expectedText, fixSuggestion)
   const { problems: failedChecks, hasRunner, warning } = await runDcosChecks(ctx, node)
   const observed = `DC/OS ${version}, ${hasRunner ? 'checks pass' : 'this release has no checks of its own'}`
-  if (failedChecks.length === 0) return { passed: true, observed, expected: expectedText, ...(warning && { warning }) }
+  if (failedChecks.length === 0) return passVerdict(observed, expectedText, warning)
   return {
     passed: false,
     ...(failedChecks.every(({ isUnknown }) => isUnknown) && { unknown: true }),
@@ -87,7 +87,7 @@ export async function compareNodeVersions(
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
     const onNodeCountText = `on ${formatNOfNNodes(nodes, 'node')}`
     const observedText = version === undefined ? `${versions[0]} ${onNodeCountText}` : onNodeCountText
-    return { verdict: { passed: true, observed: observedText, expected }, versionCount: 1 }
+    return { verdict: passVerdict(observedText, expected), versionCount: 1 }
   }
   const versionSummaries = [...nodesByVersion].map(
     ([dcosVersion, nodesOnThisVersion]) =>

@@ -5,6 +5,7 @@ import { formatCount } from '../../../base/text/format.ts'
 import { type Suggestion, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { UnexpectedResponseError } from '../../../clients/http/service.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../../plan/verdict.ts'
 import { oncePerContext } from '../../context/cache.ts'
 import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../context/kind.ts'
@@ -51,8 +52,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   const services = listElectedServices(ctx)
     .filter(electedService => electedService !== 'zookeeper' || !isStoppingZkDown)
     .filter(service => stopping === undefined || survey.errors.has(stopping) || isRunning(survey, stopping, service))
-  if (services.length === 0)
-    return { passed: true, observed: `${stopping} is down already`, expected: describeWanted(ctx) }
+  if (services.length === 0) return passVerdict(`${stopping} is down already`, describeWanted(ctx))
 
   const scope = { masters, services, restarting: stopping }
   const { verdict: judged } = await judgeElection(ctx, survey, scope)
@@ -95,15 +95,14 @@ export async function judgeElection(
   const next = uniqueSuggestions(problems.flatMap(({ suggestion }) => suggestion ?? []))
   const [remedy] = next
   const problemText = problems.map(({ message }) => message).join('; ')
-  if (problems.length > 0)
-    return { verdict: { passed: false, observed: problemText, expected, ...(remedy && { suggestion: remedy }) }, next }
+  if (problems.length > 0) return { verdict: failVerdict(problemText, expected, remedy), next }
   const answeringAgents = survey.agents.filter(agentName => survey.reports.has(agentName))
   const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
   const gaps = findSurveyGaps(survey, electionScope)
   const untried = [...gaps.untried, ...(tls?.gaps ?? [])]
   const observed = [triedText, gaps.down, untried, survey.note ?? []].flat().join('; ')
   const warning = tls?.warnings.join('; ')
-  return { verdict: { passed: true, observed, expected, ...(warning && { warning }) }, isPartial: untried.length > 0 }
+  return { verdict: passVerdict(observed, expected, warning), isPartial: untried.length > 0 }
 }
 
 /** Returns why a running Mesos master was not reached. One that answers, but wants a login, is only mentioned. */
@@ -115,5 +114,5 @@ function findFlagsOutage(survey: ElectionSurvey, masterName: NodeName): unknown 
 function describeSilentMaster(ctx: ClusterContext, masterName: NodeName, error: unknown): CheckVerdict {
   const suggestion = findErrorSuggestion(error)
   const observed = `${masterName} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-  return { passed: false, unknown: true, observed, expected: describeWanted(ctx), ...(suggestion && { suggestion }) }
+  return unknownVerdict(observed, describeWanted(ctx), suggestion)
 }

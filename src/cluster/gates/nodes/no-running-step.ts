@@ -1,5 +1,6 @@
 // Checks that no step of any run still runs on a master or on another agent.
 
+import { passVerdict } from '../../../plan/verdict.ts'
 import { listMasterNames } from '../../context/cluster-context.ts'
 import { sampleAgents } from '../../discovery/mesos/sample-agents.ts'
 import { checkNoRunningSteps } from '../../discovery/nodes/running-steps.ts'
@@ -19,5 +20,5 @@ export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except:
     checkNoRunningSteps(ctx, agentNames, 'pass'),
   ])
   const passText = 'none on the masters, or on the agents that answer'
-  return masterVerdict ?? agentVerdict ?? { passed: true, observed: passText, expected: 'no step that still runs' }
+  return masterVerdict ?? agentVerdict ?? passVerdict(passText, 'no step that still runs')
 }

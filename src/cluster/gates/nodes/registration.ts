@@ -5,6 +5,7 @@ import { shell, suggest } from '../../../base/text/suggestion.ts'
 import { agentPort } from '../../../clients/mesos/agents.ts'
 import { mesosMasterPort } from '../../../clients/mesos/master.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
 import { buildSudoExecCommand } from '../../dcos/units.ts'
 import { probeConnections } from '../../next-start/mesos-problems.ts'
@@ -54,10 +55,9 @@ export const mastersReachAgentCheck: GateCheck<'masters-reach-agent'> = async ({
   const failures = results.flatMap(result => result?.failure ?? [])
   if (failures.length > 0) {
     const suggestion = suggest`allow that, also after a boot, or the next leader loses ${node}; see the firewall's rules:  ${buildSudoExecCommand([node], shell`iptables-save`)}`
-    return { passed: false, observed: formatShortList(failures, '; '), expected, suggestion }
+    return failVerdict(formatShortList(failures, '; '), expected, suggestion)
   }
   const triedCount = results.filter(result => result?.wasTried).length
-  if (triedCount > 0)
-    return { passed: true, observed: `tried with ${triedCount} of ${results.length} masters`, expected }
-  return { passed: false, unknown: true, observed: 'no master could try them', expected }
+  if (triedCount > 0) return passVerdict(`tried with ${triedCount} of ${results.length} masters`, expected)
+  return unknownVerdict('no master could try them', expected)
 }

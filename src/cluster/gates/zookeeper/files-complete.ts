@@ -10,6 +10,7 @@ import {
   type UncomparedMember,
 } from '../../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import type { ClusterContext } from '../../context/cluster-context.ts'
 import { isConnectionFailure, provesServiceDown } from '../../discovery/outage.ts'
 import { checkMemberFiles, type FilesVerdict } from '../../discovery/zookeeper/member-files.ts'
@@ -75,8 +76,7 @@ export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members 
 
   const expected = 'files that make the tree that is served'
   const repair = (lacking: readonly UncomparedMember[]) => afterAbandoningRun(suggestRewritingFiles(lacking, leader))
-  if (incomplete.length > 0)
-    return { passed: false, observed: formatIncompleteFiles(incomplete), expected, suggestion: repair(incomplete) }
+  if (incomplete.length > 0) return failVerdict(formatIncompleteFiles(incomplete), expected, repair(incomplete))
   if (suspect.length > 0)
     return {
       passed: false,
@@ -86,10 +86,5 @@ export const filesCompleteCheck: GateCheck<'files-complete'> = async ({ members 
       suggestion: repair(suspect),
       differences: suspect.map(({ name }) => `files on ${name} that may lack a log`),
     }
-  return {
-    passed: true,
-    observed: [...seen, ...doubts].join('; '),
-    expected,
-    ...(doubts[0] && { warning: doubts.join('; ') }),
-  }
+  return passVerdict([...seen, ...doubts].join('; '), expected, doubts.join('; '))
 }

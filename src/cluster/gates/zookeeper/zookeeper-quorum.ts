@@ -7,6 +7,7 @@ import { isLeaderMode } from '../../../clients/zookeeper/session/four-letter.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import { hasReadableMemberDisk } from '../../../plan/facts/member-on-disk.ts'
 import type { CheckVerdict, NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../../plan/verdict.ts'
 import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../context/cluster-context.ts'
 import { getClusterKindAdapter, isObserver } from '../../context/kind.ts'
 import {
@@ -56,20 +57,20 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (standaloneNames.length > 0 && (rows.length > 1 || standaloneNames.some(name => isStray(ctx, name)))) {
     const standaloneText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
-    return { passed: false, observed: standaloneText, expected, suggestion: suggest`see what to do:  dcosctl status` }
+    return failVerdict(standaloneText, expected, suggest`see what to do:  dcosctl status`)
   }
   if (out.length === 0 && leaders.length === 1) {
     const observersText = observers.map(({ name }) => `, ${name} observes`).join('')
-    return { passed: true, observed: `${leaders[0]?.name} leads, ${followers.length} follow${observersText}`, expected }
+    return passVerdict(`${leaders[0]?.name} leads, ${followers.length} follow${observersText}`, expected)
   }
   // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
   // ask.
   if (out.length === 0 && leaders.length === 0 && skippedMasters.length > 0) {
     const observedText = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
-    return { passed: true, observed: observedText, expected }
+    return passVerdict(observedText, expected)
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
-    return { passed: true, observed: `${masters.join(', ')} in the quorum; the leader is another server`, expected }
+    return passVerdict(`${masters.join(', ')} in the quorum; the leader is another server`, expected)
   const outOfQuorumProblems = out.map(({ name, reason: errorText, isUnknown }) => ({
     node: name,
     message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${errorText ? ` (${errorText})` : ''}`,
@@ -105,16 +106,15 @@ export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMa
   const servingServers = servers.filter(({ code }) => code === exhibitorServingCode)
   const leaders = allServers.filter(({ isLeader }) => isLeader).length
   if (isRollingConfig) {
-    return {
-      passed: false,
-      observed: `${exhibitorEndpoint.label} is rolling out a configuration change`,
-      expected: 'no configuration change',
-      suggestion: `wait until ${exhibitorEndpoint.label} is done`,
-    }
+    return failVerdict(
+      `${exhibitorEndpoint.label} is rolling out a configuration change`,
+      'no configuration change',
+      `wait until ${exhibitorEndpoint.label} is done`,
+    )
   }
   if (servingServers.length === masters.length && servers.length === masters.length && leaders === 1) {
     const passwordNote = isRollingConfig === undefined ? ' (password set: status only)' : ''
-    return { passed: true, observed: `${servingServers.length} of ${masters.length} serving${passwordNote}`, expected }
+    return passVerdict(`${servingServers.length} of ${masters.length} serving${passwordNote}`, expected)
   }
   const directZkProbes = await Promise.all(
     servers
@@ -129,12 +129,11 @@ export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMa
     zkDownNodes.length > 0
       ? await suggestZookeeperFix(ctx, zkDownNodes)
       : directZkProbes[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
-  return {
-    passed: false,
-    observed: `${servingServers.length} of ${masters.length} serving: ${messages.join(', ')}`,
+  return failVerdict(
+    `${servingServers.length} of ${masters.length} serving: ${messages.join(', ')}`,
     expected,
-    ...(fixOrWaitSuggestion && { suggestion: fixOrWaitSuggestion }),
-  }
+    fixOrWaitSuggestion,
+  )
 }
 
 /**
@@ -159,12 +158,7 @@ export const zookeeperAtRestCheck: GateCheck<'zookeeper-at-rest'> = async ({ mas
   const expectedText = 'no quorum, and a master whose files can be read'
   const quorumStatus = await probeQuorum(ctx)
   if (quorumStatus === 'serves') {
-    return {
-      passed: false,
-      observed: 'ZooKeeper has a quorum again',
-      expected: expectedText,
-      suggestion: suggest`take a normal backup:  dcosctl backup`,
-    }
+    return failVerdict('ZooKeeper has a quorum again', expectedText, suggest`take a normal backup:  dcosctl backup`)
   }
   const isBlockedByTls = isTlsRefused(quorumStatus)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.
@@ -174,22 +168,15 @@ export const zookeeperAtRestCheck: GateCheck<'zookeeper-at-rest'> = async ({ mas
     (quorumStatus.errors.length === listMasterNames(ctx).length || !quorumStatus.errors.every(isTransientOutage))
   ) {
     const observed = `ZooKeeper can't be asked: ${[...new Set(quorumStatus.errors.map(errorMessage))].join('; ')}`
-    return {
-      passed: false,
-      unknown: true,
-      observed,
-      expected: expectedText,
-      suggestion: 'make a master reachable by SSH',
-    }
+    return unknownVerdict(observed, expectedText, 'make a master reachable by SSH')
   }
   const diskStates = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
   const [newestDataMember] = diskStates.filter(hasReadableMemberDisk)
   if (newestDataMember)
-    return {
-      passed: true,
-      observed: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${newestDataMember.name} has the newest data, up to ${formatHex(newestDataMember.lastZxid)}`,
-      expected: expectedText,
-    }
+    return passVerdict(
+      `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${newestDataMember.name} has the newest data, up to ${formatHex(newestDataMember.lastZxid)}`,
+      expectedText,
+    )
   const saw = diskStates.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
-  return { passed: false, observed: saw, expected: expectedText, suggestion: 'make a master reachable by SSH' }
+  return failVerdict(saw, expectedText, 'make a master reachable by SSH')
 }

@@ -17,12 +17,13 @@ import { findMarathonLeader } from '../../../cluster/discovery/marathon/marathon
 import { discoverAgents } from '../../../cluster/discovery/mesos/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate } from '../../../plan/override.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 
 export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods, onlyWarns }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
   const unhealthyTexts = await describeUnhealthyApps(marathon, { apps, pods })
   const expected = 'all instances healthy, no deployment running'
-  if (unhealthyTexts.length === 0) return { passed: true, observed: `${apps.length + pods.length} running`, expected }
+  if (unhealthyTexts.length === 0) return passVerdict(`${apps.length + pods.length} running`, expected)
   return {
     passed: false,
     observed: formatShortList(unhealthyTexts, '; '),
@@ -49,15 +50,14 @@ export const getsTrafficCheck: GateCheck<'gets-traffic'> = async (
   )
   const servingBalancerReports = trafficPerBalancer.filter(({ servesEitherApp }) => servesEitherApp)
   const expected = `${instances} of ${app} get traffic${oldAppId === null ? '' : `, nothing is left on ${oldAppId}`}`
-  if (servingBalancerReports.length === 0)
-    return { passed: false, observed: `no Marathon-LB sends traffic to ${app}`, expected }
+  if (servingBalancerReports.length === 0) return failVerdict(`no Marathon-LB sends traffic to ${app}`, expected)
   const trafficProblems = servingBalancerReports.flatMap(({ balancerLabel, up, oldInUse, connections, hasOld }) => [
     ...(up < instances ? [`${balancerLabel} sends traffic to ${up} of ${app}`] : []),
     ...(oldInUse > 0 ? [`${balancerLabel} still sends traffic to ${oldInUse} of ${oldAppId}`] : []),
     ...(oldInUse === 0 && connections > 0 ? [`${balancerLabel} has ${connections} connections to ${oldAppId}`] : []),
     ...(oldAppId !== null && hasOld ? [`${balancerLabel} has connections from before its last change`] : []),
   ])
-  if (trafficProblems.length === 0) return { passed: true, observed: expected, expected }
+  if (trafficProblems.length === 0) return passVerdict(expected, expected)
   return { passed: false, observed: formatShortList(trafficProblems, '; '), expected, ...atThisGate(trafficProblems) }
 }
 
@@ -93,9 +93,9 @@ async function readTraffic(lbClient: HttpService, newTasks: Tasks, oldTasks: Tas
 const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
   servers.filter(haproxyServer => ports.some(taskPort => isHaproxyServerForTask(haproxyServer, host, taskPort)))
 
-export const operatorAgreesCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
-  passed: false,
-  observed: `${instances} of ${of} instances run the new version, as ${canary}`,
-  expected: 'your decision',
-  suggestion: suggest`or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
-})
+export const operatorAgreesCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) =>
+  failVerdict(
+    `${instances} of ${of} instances run the new version, as ${canary}`,
+    'your decision',
+    suggest`or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
+  )

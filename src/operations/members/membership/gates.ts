@@ -17,6 +17,7 @@ import { findQuorumProblem, type ZookeeperMemberStatus } from '../../../plan/fac
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { describeServerRoles, formatServerList, haveSameRoles, type ServerList } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { explainProblem, membersServeCheck } from '../gates.ts'
 import { fetchRolesAfterElection, isMemberDown, isServing, type MemberWithRole } from '../order.ts'
 
@@ -91,9 +92,7 @@ export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ n
   )
   const observed = problemsPerNode.flat().join('; ')
   const suggestion = 'stop what else writes that file, such as Puppet; then abandon this run, and repeat its command'
-  return observed === ''
-    ? { passed: true, observed: 'the lists of the plan', expected }
-    : { passed: false, observed, expected, suggestion }
+  return observed === '' ? passVerdict('the lists of the plan', expected) : failVerdict(observed, expected, suggestion)
 }
 
 interface ServerStates {
@@ -139,16 +138,15 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
   // This also finds a leader that the plan takes for dead, since then none of these leads.
   const quorumProblem = membersDueToServe.length > 0 ? findQuorumProblem(membersDueToServe) : undefined
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expected, membersDueToServe)
-  if (isNodeDown) return { passed: true, observed: `${node} does not serve anyway`, expected }
+  if (isNodeDown) return passVerdict(`${node} does not serve anyway`, expected)
   if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(possibleLists, servingVoters, node))
-    return {
-      passed: false,
-      observed: `${formatFullList(waitingNodes)} can't join, and without ${node} there is no quorum`,
+    return failVerdict(
+      `${formatFullList(waitingNodes)} can't join, and without ${node} there is no quorum`,
       expected,
-      suggestion: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
-    }
+      suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
+    )
   const peerNames = listNames(membersDueToServe).filter(memberName => memberName !== node)
-  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', { passed: true, observed: expected, expected })
+  return checkMembersHaveSameData(ctx, node, peerNames, 'restart', passVerdict(expected, expected))
 }
 
 export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {
@@ -157,11 +155,10 @@ export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ nod
   const leaderStatus = memberStatuses.find(({ state }) => state === 'leads')
   // A server joins once a quorum of its own list follows a voter of that list.
   const canJoin = isQuorum(list, servingVoters) && isVoter(list, leaderStatus?.name ?? '')
-  if (waitingNodes.includes(node) && !canJoin)
-    return { passed: true, observed: `${node} waits for the others`, expected }
+  if (waitingNodes.includes(node) && !canJoin) return passVerdict(`${node} waits for the others`, expected)
   const nodeAndLeaderStatuses = memberStatuses.filter(status => status.name === node || status === leaderStatus)
   const quorumProblem = findQuorumProblem(nodeAndLeaderStatuses)
   return quorumProblem === undefined
-    ? { passed: true, observed: expected, expected }
+    ? passVerdict(expected, expected)
     : explainProblem(ctx, quorumProblem, expected, nodeAndLeaderStatuses)
 }

@@ -8,6 +8,7 @@ import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { fetchMemberRole } from '../order.ts'
 import { listJvmOptions, readServerTraits, withoutVersions } from '../server-traits.ts'
 
@@ -54,7 +55,7 @@ export const sameAsModelCheck: GateCheck<'same-as-model'> = async ({ node, model
     ...[...models].flatMap(([key, text]) => (own.has(key) ? [] : `it lacks ${text}`)),
     ...[...own].flatMap(([key, text]) => (models.has(key) ? [] : `only it has ${text}`)),
   ]
-  if (differences.length === 0) return { passed: true, observed: expected, expected }
+  if (differences.length === 0) return passVerdict(expected, expected)
   const suggestion = suggest`give ${node} what the start of ${model} reads, and restart its server by hand; or accept that:  ${gateOverrideCommandTemplate}`
   return {
     passed: false,

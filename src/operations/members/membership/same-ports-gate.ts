@@ -6,6 +6,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { MemberPorts } from '../../../plan/checks.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { readListeningPorts } from '../server-traits.ts'
 
 /** Leaves out a server that does not run. */
@@ -22,7 +23,7 @@ async function listLostPorts(ctx: ClusterContext, { node, ports }: MemberPorts[n
 export const samePortsCheck: GateCheck<'same-ports'> = async ({ members }, ctx) => {
   const expected = 'the ports that each had before'
   const lostPorts = (await Promise.all(members.map(member => listLostPorts(ctx, member)))).flat()
-  if (lostPorts.length === 0) return { passed: true, observed: expected, expected }
+  if (lostPorts.length === 0) return passVerdict(expected, expected)
 
   const suggestion = suggest`put the port back into its settings, and restart that server by hand; or accept that:  ${gateOverrideCommandTemplate}`
   return { passed: false, observed: lostPorts.join('; '), expected, suggestion, ...atThisGate(lostPorts) }

@@ -6,6 +6,7 @@ import { isOlder } from '../../../cluster/ensemble/releases.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { isDown, sortMembersByRole } from '../order.ts'
 import {
   findReleaseChange,
@@ -24,12 +25,12 @@ function failFor(changes: readonly ReleaseChange[], expected: string): CheckVerd
 export const keepsReleaseCheck: GateCheck<'keeps-release'> = async ({ node, accepted }, ctx) => {
   const expected = 'the release that runs, or a newer patch release'
   const change = await findReleaseChange(ctx, node)
-  if (!change) return { passed: true, observed: 'nothing has changed', expected }
+  if (!change) return passVerdict('nothing has changed', expected)
 
   const isAccepted = accepted !== undefined && change.nextRelease === accepted
-  if (isAccepted || change.kind === 'patch') return { passed: true, observed: change.text, expected }
+  if (isAccepted || change.kind === 'patch') return passVerdict(change.text, expected)
   if (needsAcceptance(change)) return failFor([change], expected)
-  return { passed: true, observed: change.text, expected, warning: change.text }
+  return passVerdict(change.text, expected, change.text)
 }
 
 export const upgradeLastsCheck: GateCheck<'upgrade-lasts'> = async ({ members, version, onlyReports }, ctx) => {
@@ -42,18 +43,17 @@ export const upgradeLastsCheck: GateCheck<'upgrade-lasts'> = async ({ members, v
   const expected = `${version} at the next start too`
   const failures = undoing.filter(needsAcceptance)
   if (failures.length > 0 && !onlyReports) return failFor(failures, expected)
-  if (undoing.length === 0) return { passed: true, observed: 'nothing has changed', expected }
+  if (undoing.length === 0) return passVerdict('nothing has changed', expected)
   // The screen puts the member whose turn it is before a warning.
   const warning = undoing.map(({ node, text }) => `on ${node}, ${text}`).join('; ')
-  return { passed: true, observed: warning, expected, warning }
+  return passVerdict(warning, expected, warning)
 }
 
 export const notDowngradedCheck: GateCheck<'not-downgraded'> = async ({ node, version }, ctx) => {
   const expected = `${version} or newer`
   const { version: runningVersion } = await fetchZookeeperState(ctx, node)
-  if (runningVersion === undefined)
-    return { passed: true, observed: `${node} leads, and does not tell its release`, expected }
-  if (!isOlder(runningVersion, version)) return { passed: true, observed: runningVersion, expected }
+  if (runningVersion === undefined) return passVerdict(`${node} leads, and does not tell its release`, expected)
+  if (!isOlder(runningVersion, version)) return passVerdict(runningVersion, expected)
   return {
     passed: false,
     observed: `${node} ran ${version}, and runs ${runningVersion} now`,

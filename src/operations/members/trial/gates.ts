@@ -21,6 +21,7 @@ import { suggestRewritingFiles } from '../../../plan/facts/member-comparison.ts'
 import { type KeyNote, type Note, stopNote } from '../../../plan/notes.ts'
 import { atThisGate, gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { CheckVerdict, NodeName, Plan } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { loadArchive } from '../archive.ts'
 import { listKeptPaths } from '../gates.ts'
 import { judgeTrialRelease } from '../next-release/trial-release.ts'
@@ -194,12 +195,7 @@ export function judgeTrials(
     ...passedTrials.flatMap(({ node, untried }) => untried.map(reason => ({ node, reason }))),
     ...withoutResult,
   ])
-  return {
-    passed: true,
-    observed: [...triedNotes, ...untriedNotes].join('; '),
-    expected,
-    ...(untriedNotes.length > 0 && { warning: untriedNotes.join('; ') }),
-  }
+  return passVerdict([...triedNotes, ...untriedNotes].join('; '), expected, untriedNotes.join('; '))
 }
 
 /** Returns a plan's notes on the members whose hosts can have no trial now, and on what stays untried. */

@@ -12,6 +12,7 @@ import { listMastersWithShell } from '../../../cluster/context/kind.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { StoppedApplication } from '../../../plan/checks.ts'
+import { failVerdict, passVerdict, unknownVerdict } from '../../../plan/verdict.ts'
 import { readCurrentMemberZnodeTrees } from '../zookeeper/current-tree.ts'
 import type { Application } from './application.ts'
 import { knownApplications } from './index.ts'
@@ -31,18 +32,18 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
     const trees = await readLiveTrees(ctx, applications, signal)
     const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
     return problem
-      ? { passed: false, expected, observed: problem.message, suggestion: problem.suggestion ?? planAgain }
-      : { passed: true, expected, observed: `no server of ${appNames} runs` }
+      ? failVerdict(problem.message, expected, problem.suggestion ?? planAgain)
+      : passVerdict(`no server of ${appNames} runs`, expected)
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
       const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${appNames}, then ZooKeeper, and `, planAgain)
-      return { passed: false, unknown: true, expected, observed: errorMessage(error), suggestion }
+      return unknownVerdict(errorMessage(error), expected, suggestion)
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
     if (applications.every(({ mayBeUnreadable }) => mayBeUnreadable))
-      return { passed: true, expected, observed: 'ZooKeeper still does not answer; the plan has your word' }
+      return passVerdict('ZooKeeper still does not answer; the plan has your word', expected)
     const remedy = prefixSuggestion('start ZooKeeper, or ', planAgain)
-    return { passed: false, unknown: true, expected, observed: errorMessage(error), suggestion: remedy }
+    return unknownVerdict(errorMessage(error), expected, remedy)
   }
 }
 

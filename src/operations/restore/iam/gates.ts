@@ -6,6 +6,7 @@ import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { checkEveryNode } from '../../../cluster/gates/every-node.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { formatNames } from '../compare-by-name.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
@@ -26,16 +27,14 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
   const expected = `the ${formatCount(backupDumpSummary.rowHashByUid.size, 'user')} and all other rows of the backup`
   const changedTables = listDifferentTables(backupDumpSummary, liveDumpSummary)
   const usersText = formatCount(liveDumpSummary.rowHashByUid.size, 'user')
-  if (changedTables.length === 0)
-    return { passed: true, observed: `${usersText}; every table is as in the backup`, expected }
+  if (changedTables.length === 0) return passVerdict(`${usersText}; every table is as in the backup`, expected)
   if (liveDumpSummary.rowHashByUid.size === 0 && backupDumpSummary.rowHashByUid.size > 0) {
     const suggestion = suggest`to go on without users, so that the first to log in becomes administrator:  ${gateOverrideCommandTemplate}`
     return { passed: false, isFinal: true, observed: 'no users', expected, suggestion }
   }
-  return {
-    passed: false,
-    observed: `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,
+  return failVerdict(
+    `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,
     expected,
-    suggestion: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
-  }
+    suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
+  )
 }

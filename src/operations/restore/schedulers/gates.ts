@@ -5,6 +5,7 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/marathon/metronome.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { readBackedUpSubtree } from '../subtree/read-subtree.ts'
 import { compareSubtree } from '../subtree/reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from '../subtree/restore-subtree.ts'
@@ -23,17 +24,13 @@ export const schedulersStoppedCheck: GateCheck<'schedulers-stopped'> = async (ch
     { signal, ...login },
   )
   const running = schedulers.filter(({ isChanged, servers }) => isChanged && servers.length > 0)
-  if (running.length === 0) return { passed: true, observed: expected, expected }
-  return {
-    passed: false,
-    observed: running.map(({ name, servers }) => `${name} runs on ${formatShortList(servers)}`).join('; '),
+  if (running.length === 0) return passVerdict(expected, expected)
+  return failVerdict(
+    running.map(({ name, servers }) => `${name} runs on ${formatShortList(servers)}`).join('; '),
     expected,
-    suggestion: suggest`make a new plan, after:  dcosctl run abandon --reason '…'`,
-  }
+    suggest`make a new plan, after:  dcosctl run abandon --reason '…'`,
+  )
 }
 
-export const metronomeAnswersCheck: GateCheck<'metronome-answers'> = async (_, ctx) => ({
-  passed: true,
-  observed: `${(await findMetronomeLeader(ctx)).node} leads`,
-  expected: 'a leader',
-})
+export const metronomeAnswersCheck: GateCheck<'metronome-answers'> = async (_, ctx) =>
+  passVerdict(`${(await findMetronomeLeader(ctx)).node} leads`, 'a leader')

@@ -6,6 +6,7 @@ import { withBatchClient } from '../../../cluster/discovery/zookeeper/zookeeper-
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
 import { withoutEmptyContainers } from './empty-containers.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
@@ -23,7 +24,7 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
   const { afterStop } = check
   // A pause has started the schedulers, and they have written since.
   if (afterStop !== undefined && (run.steps?.get(afterStop)?.attempt ?? 1) > 1)
-    return { passed: true, observed: 'not compared, since the schedulers have run in between', expected: expectedText }
+    return passVerdict('not compared, since the schedulers have run in between', expectedText)
   // What they have created between the plan and their stop stays, as the plan says.
   const later = afterStop === undefined ? difference.kept.later : []
   const remainingDiffText = describeRemainingDiff({ ...difference, kept: { ...difference.kept, later } })
@@ -37,10 +38,10 @@ export const subtreeAsBackupCheck: GateCheck<'subtree-as-backup'> = async (check
       .flat()
       .join('; ')
     const observed = warning ? 'no difference in the other znodes' : `${wanted.znodes.size} znodes compared`
-    return { passed: true, observed, expected: expectedText, ...(warning && { warning }) }
+    return passVerdict(observed, expectedText, warning)
   }
   const suggestion = suggest`if a service writes there, stop it, then:  dcosctl run resume`
-  return { passed: false, observed: remainingDiffText, expected: expectedText, suggestion }
+  return failVerdict(remainingDiffText, expectedText, suggestion)
 }
 
 /** Returns undefined if nothing differs that a restore is to blame for. */

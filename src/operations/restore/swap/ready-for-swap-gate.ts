@@ -12,6 +12,7 @@ import type { NamedProblem } from '../../../cluster/gates/every-node.ts'
 import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import { atThisGate } from '../../../plan/override.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 const freeSpaceScript = readScript(import.meta, 'scripts/free-space.sh')
@@ -42,7 +43,7 @@ export function judgeReadiness(
     const { name, message } = typeof found === 'object' ? found : { name: found, message: found }
     return found ? { node, name: `${node}: ${name}`, message: `${node}: ${message}` } : []
   })
-  if (problems.length === 0) return { passed: true, observed: `${nodes.length} of ${nodes.length} ${noun}`, expected }
+  if (problems.length === 0) return passVerdict(`${nodes.length} of ${nodes.length} ${noun}`, expected)
   return {
     passed: false,
     observed: formatNodeProblems(problems),

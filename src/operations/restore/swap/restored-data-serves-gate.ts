@@ -12,6 +12,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { RestoredDataKind } from '../../../plan/actions/restore.ts'
 import type { Check } from '../../../plan/checks.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
+import { failVerdict, passVerdict } from '../../../plan/verdict.ts'
 
 type RestoredDataServes = Extract<Check, { type: 'restored-data-serves' }>
 
@@ -22,25 +23,15 @@ export const restoredDataServesCheck: GateCheck<'restored-data-serves'> = async 
   const epochTexts = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, dataKind, imageId)))
   const lacking = masters.filter((_, masterIndex) => epochTexts[masterIndex] === undefined)
   const expected = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
-  if (lacking.length > 0)
-    return { passed: false, observed: `the restored data is missing on ${lacking.join(', ')}`, expected }
-  if (dataKind !== 'zookeeper')
-    return { passed: true, observed: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, expected }
+  if (lacking.length > 0) return failVerdict(`the restored data is missing on ${lacking.join(', ')}`, expected)
+  if (dataKind !== 'zookeeper') return passVerdict(`on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, expected)
   const serverStates = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
   const stale = masters.filter((_, index) => (serverStates[index]?.zxid ?? 0n) >> 32n < BigInt(epochTexts[index] ?? 0))
   if (stale.length > 0)
-    return {
-      passed: false,
-      observed: `${stale.join(', ')} ${stale.length === 1 ? 'serves' : 'serve'} older data`,
-      expected,
-    }
+    return failVerdict(`${stale.join(', ')} ${stale.length === 1 ? 'serves' : 'serve'} older data`, expected)
   return compareSample(check, ctx).catch((error: unknown) => {
     if (!(error instanceof ZookeeperRefusedError)) throw error
-    return {
-      passed: true,
-      observed: `all serve the restored epoch; no znode was compared (${error.message})`,
-      expected,
-    }
+    return passVerdict(`all serve the restored epoch; no znode was compared (${error.message})`, expected)
   })
 }
 

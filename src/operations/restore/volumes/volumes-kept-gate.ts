@@ -4,6 +4,7 @@ import { formatShortList } from '../../../base/text/format.ts'
 import { replacesAll } from '../../../cluster/dcos/volumes.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { atThisGate } from '../../../plan/override.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { assessVolumes } from './survey.ts'
 
 export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, accepted }, ctx) => {
@@ -17,7 +18,7 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
     return { passed: false, isFinal: true, observed, expected, suggestion, ...atThisGate(names) }
   }
   const silentNodes = unasked.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node))
-  if (silentNodes.length === 0) return { passed: true, observed: 'none but those of the plan', expected }
+  if (silentNodes.length === 0) return passVerdict('none but those of the plan', expected)
   return {
     passed: false,
     unknown: true,

@@ -15,6 +15,7 @@ import { getMesosLeaderClient } from '../../../cluster/discovery/mesos/mesos-lea
 import { readLiveSchedulerZnodes, walkSchedulerZnodes } from '../../../cluster/discovery/mesos/volumes.ts'
 import { buildZookeeperSessionOptions } from '../../../cluster/discovery/zookeeper/zookeeper-session.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 
 const maxOpenRequests = 256
 
@@ -43,7 +44,7 @@ export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, se
     ])
     // A whole restore needs no login to ZooKeeper. Only a service that has served is worth reading its files.
     const znodes = await (served.length > 0 ? readLiveSchedulerZnodes : walkSchedulerZnodes)(ctx)
-    if (!znodes) return { passed: true, observed: noLogin, expected, warning: noLogin }
+    if (!znodes) return passVerdict(noLogin, expected, noLogin)
     const knownIds = new Set(znodes.flatMap(({ taskIds = [] }) => taskIds))
     const byName = new Map(services.map(service => [`${service.kind === 'framework'} ${service.name}`, service]))
     /** Says what a service lacks of these instances. An app that somebody has scaled down or deleted needs fewer. */

@@ -9,6 +9,7 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { findDivergedMembers, formatDisagreement } from '../../../plan/facts/member-comparison.ts'
 import { findQuorumProblem } from '../../../plan/facts/zookeeper-members.ts'
 import { atThisGate } from '../../../plan/override.ts'
+import { passVerdict } from '../../../plan/verdict.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const memberIsFilledCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
@@ -20,11 +21,7 @@ export const memberIsFilledCheck: GateCheck<'member-is-filled'> = async ({ node,
   const rejoinProblem = joinProblem ?? (await findDataMismatch(ctx, node, others))
   const expected = `${node} in the quorum, with the data of ${others.join(' and ')}`
   if (rejoinProblem === undefined) {
-    return {
-      passed: true,
-      observed: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`,
-      expected,
-    }
+    return passVerdict(leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, expected)
   }
   return {
     passed: false,

@@ -470,8 +470,8 @@ export const memberMutations: readonly Mutation[] = [
     name: 'rollout/still-dead',
     rule: 'A dead server leaves the cluster file only while it is dead.',
     file: 'src/operations/members/membership/machine-gates.ts',
-    find: 'if (isDead) return { passed: true,',
-    replace: 'if (true) return { passed: true,',
+    find: 'if (isDead) return passVerdict(',
+    replace: 'if (true) return passVerdict(',
     tests: ['test/unit/operations/members/membership/plan.test.ts'],
   },
   {
