@@ -93,7 +93,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   countdown.extendBy(answer.extraSeconds ?? 0)
 
   const { isFlapping, isFailureNew } = trackAnswer(poll, answer, driver.ports.clock.monotonic())
-  const mayPassWithWarning = answer.onlyWarns || (answer.mayFlap && isFlapping)
+  const mayPassWithWarning = answer.waiting === 'only-warns' || (answer.waiting === 'may-flap' && isFlapping)
   const verdict = mayPassWithWarning && countdown.isOver() ? toWarning(answer) : answer
   const isFine = verdict.passed || isAccepted(gate, verdict, driver.state)
   if (isFine && poll.hasPassed && !hasNews(poll, verdict)) return undefined
@@ -115,7 +115,7 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   poll.lastObserved = observed
 
   // A failure that has only just begun, such as an election at the last poll, is no reason to pause.
-  const isGateTimeUp = verdict.isFinal === true || (countdown.isOver() && !isFailureNew)
+  const isGateTimeUp = verdict.waiting === 'final' || (countdown.isOver() && !isFailureNew)
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isGateTimeUp)
   if (!isGateTimeUp || hasDroppedNode) return undefined
@@ -218,8 +218,9 @@ function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
 }
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, verdict: CheckVerdict): RunStopReason {
-  const { observed, expected, suggestion, isFinal } = verdict
-  const timeLimitSuffix = patience.within === 0 || isFinal ? '' : ` within ${formatDuration(patience.within)}`
+  const { observed, expected, suggestion, waiting } = verdict
+  const timeLimitSuffix =
+    patience.within === 0 || waiting === 'final' ? '' : ` within ${formatDuration(patience.within)}`
   const gateFailureText = `the check "${title}" did not pass${timeLimitSuffix}: ${observed} (expected: ${expected})`
   return { part: id, why: 'gate', reason: gateFailureText, ...(suggestion === undefined ? {} : { suggestion }) }
 }

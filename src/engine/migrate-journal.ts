@@ -12,7 +12,7 @@ const pathsWithOldFields = [[], ['verdict'], ['stop'], ['behind']]
 
 /** Gives one event today's fields, before it is validated. */
 export function migrateEvent(stored: unknown): unknown {
-  const event = renameLostLock(pathsWithOldFields.reduce(renameOldFieldsAt, stored))
+  const event = mergeWaitingFlags(renameLostLock(pathsWithOldFields.reduce(renameOldFieldsAt, stored)))
   if (!isObject(event) || (event.event !== 'step-finished' && event.event !== 'brought-back'))
     return mapSuggestions(nameFailedComponents(event), each =>
       typeof each === 'string' ? parseSuggestionText(each) : each,
@@ -26,6 +26,22 @@ export function migrateEvent(stored: unknown): unknown {
 function renameLostLock(event: unknown): unknown {
   if (!isObject(event) || !isObject(event.stop) || event.stop.why !== 'claim-lost') return event
   return { ...event, stop: { ...event.stop, why: 'lock-lost' } }
+}
+
+const waitingByOldFlag = [
+  ['isFinal', 'final'],
+  ['onlyWarns', 'only-warns'],
+  ['mayFlap', 'may-flap'],
+  ['isRoutine', 'routine'],
+] as const
+
+/** Up to 0.10.0, a verdict had a flag for each kind of waiting, and at most one was set. The schema drops the flags. */
+function mergeWaitingFlags(event: unknown): unknown {
+  if (!isObject(event) || !isObject(event.verdict)) return event
+
+  const { verdict } = event
+  const [, waiting] = waitingByOldFlag.find(([flag]) => verdict[flag] === true) ?? []
+  return waiting ? { ...event, verdict: { ...verdict, waiting } } : event
 }
 
 const failedVerdictSchema = z.looseObject({

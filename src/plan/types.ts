@@ -354,16 +354,16 @@ const verdictFieldsSchema = z.object({
   differences: z.array(z.string()).exactOptional(),
   /** Set if the names hold only at this gate. Otherwise every gate of the run knows them. */
   isLocal: z.literal(true).exactOptional(),
-  /** Set if differences that keep coming and going are only a warning. */
-  mayFlap: z.literal(true).exactOptional(),
-  /** Set if the gate only waits: when its time is up, it passes with a warning. */
-  onlyWarns: z.literal(true).exactOptional(),
-  /** Set if it fails only for everyday work that has just begun, and that a gate simply waits for. */
-  isRoutine: z.literal(true).exactOptional(),
+  /**
+   * How a gate waits for this failure to end. Without it, the run pauses when the gate's time is up.
+   * - `only-warns`: the gate passes with a warning then.
+   * - `may-flap`: the same, if the differences keep coming and going.
+   * - `routine`: everyday work has just begun. The gate waits as usual, and outside a run the failure blocks nothing.
+   * - `final`: waiting can't help, so the run pauses at once.
+   */
+  waiting: z.enum(['only-warns', 'may-flap', 'routine', 'final']).exactOptional(),
   /** Set if it waits for something that is allowed to take this long. The gate's time limit is longer by that. */
   extraSeconds: z.number().exactOptional(),
-  /** Set if waiting can't help, so that the run pauses at once. */
-  isFinal: z.literal(true).exactOptional(),
   /** Set if the failure is only suspected. It can then be overridden, even at a gate with `noOverride`. */
   isUnproven: z.literal(true).exactOptional(),
   /** Set if the lane's node takes no work, and so proves nothing as a canary. */

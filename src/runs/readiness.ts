@@ -93,9 +93,11 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
     questions.map(async ([id, title, answer]) => ({ id, title, ...(await answer.catch(toFailure)) })),
   )
   const failures = answers.filter(({ passed }) => !passed)
-  const waits = failures.flatMap(({ title, observed, isRoutine }) => (isRoutine ? `"${title}" finds ${observed}` : []))
+  const waits = failures
+    .filter(({ waiting }) => waiting === 'routine')
+    .map(({ title, observed }) => `"${title}" finds ${observed}`)
   const blockers = failures
-    .filter(({ isRoutine }) => !isRoutine)
+    .filter(({ waiting }) => waiting !== 'routine')
     .map(({ id, title, observed, suggestion }) => ({
       id,
       message: `"${title}" fails: ${observed}`,

@@ -110,8 +110,8 @@ describe.each(journals)('the rollout that %s has left %s', (release, status, run
     const run = fakeRun(fake, parsePlan(started?.event === 'run-started' && started.plan), events)
 
     expect(run.state.status.is).toBe(status)
-    const { passed, observed, onlyWarns } = await run.ask('agents/a1/tasks-return')
-    expect([passed, observed, onlyWarns]).toEqual([false, expect.stringMatching(/^db lacks 1 task/), undefined])
+    const { passed, observed, waiting } = await run.ask('agents/a1/tasks-return')
+    expect([passed, observed, waiting]).toEqual([false, expect.stringMatching(/^db lacks 1 task/), undefined])
     start('job-3', 'a1')
     expect(await run.ask('agents/a1/tasks-return')).toMatchObject({ passed: true })
   })

@@ -30,7 +30,7 @@ const defineBasicCheck = ({ gate: buildGate, ...checkFields }: GateBackedCheck):
   isBasic: true,
   async ask(dataSource) {
     const verdict = await dataSource.runGate(buildGate(dataSource))
-    return verdict.isRoutine ? { ...verdict, severity: 'warning' } : verdict
+    return verdict.waiting === 'routine' ? { ...verdict, severity: 'warning' } : verdict
   },
 })
 

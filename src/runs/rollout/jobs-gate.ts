@@ -57,7 +57,7 @@ export async function checkJobs(
       expected,
       suggestion: suggest`if jobs come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
       differences: ids.map(nameLostJob),
-      isFinal: true,
+      waiting: 'final',
     },
   ]
 }

@@ -121,7 +121,7 @@ function toVerdict(ctx: ClusterContext, lost: readonly [Unstored, ...Unstored[]]
     expected,
     differences: lost.map(({ scheduler }) => `${scheduler}'s znodes are lost`),
     ...(undelete && { suggestion: afterAbandoningRun(undelete) }),
-    isFinal: true,
+    waiting: 'final',
   }
 }
 

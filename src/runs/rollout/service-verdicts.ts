@@ -18,7 +18,7 @@ import { waitSuggestion } from './ledger.ts'
 /** A failure that is alone stays as it is, so that it may still flap, or only warn. */
 export function mergeVerdicts(verdicts: readonly CheckVerdict[], observed: string): CheckVerdict {
   const failures = verdicts.filter(({ passed }) => !passed)
-  const serious = failures.filter(({ onlyWarns }) => !onlyWarns)
+  const serious = failures.filter(({ waiting }) => waiting !== 'only-warns')
   const [first, second] = serious.length > 0 ? serious : failures.slice(0, 1)
   if (first) return (second && mergeFailures(serious, first.expected)) ?? first
   const warning = verdicts.flatMap(verdict => verdict.warning ?? []).join('; ')

@@ -160,7 +160,7 @@ export const stillHealthyCheck: GateCheck<'still-healthy'> = async (
   )
   const isAccepted = (verdict: CheckVerdict): boolean => listDifferences(verdict).every(name => run.accepted?.has(name))
   const verdicts = answers.flat().filter(verdict => verdict.passed || !isAccepted(verdict))
-  const failure = verdicts.find(({ isFinal }) => isFinal) ?? mergeFailures(verdicts, expected)
+  const failure = verdicts.find(({ waiting }) => waiting === 'final') ?? mergeFailures(verdicts, expected)
   memory.hasFailed = failure !== undefined
   if (failure) return failure
   const warning = [...new Set(verdicts.flatMap(verdict => verdict.warning ?? []))].join('; ')

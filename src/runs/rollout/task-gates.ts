@@ -26,7 +26,7 @@ export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>
   if (missing.length === 0) return passVerdict(expected, expected)
   const awaited = missing.filter(({ isApp, mustReturn }) => isApp || mustReturn)
   const observed = describeMissingTasks(awaited.length > 0 ? { ...view, missing: awaited } : view)
-  if (awaited.length === 0) return { passed: false, observed, expected, onlyWarns: true }
+  if (awaited.length === 0) return { passed: false, observed, expected, waiting: 'only-warns' }
   const extraSeconds = countExtraSeconds(view)
   return {
     passed: false,
@@ -35,7 +35,7 @@ export function judgeMissingTasks(view: Pick<LedgerView, 'missing' | 'snapshot'>
     suggestion: suggestRoom(view) ?? waitSuggestion,
     ...(extraSeconds > 0 && { extraSeconds }),
     differences: awaited.map(({ difference }) => difference),
-    ...(!awaited.some(({ mustReturn }) => mustReturn) && { mayFlap: true }),
+    ...(!awaited.some(({ mustReturn }) => mustReturn) && { waiting: 'may-flap' }),
   }
 }
 
@@ -84,7 +84,7 @@ export async function checkTasksAndApps(
     suggestion: suggest`${wayBack}if apps come and go in their groups, add those to upgrade.ignoredGroups in the cluster file; or go on without them, and the result says how to restore them:  ${gateOverrideCommandTemplate}`,
     differences: deleted.map(nameLostApp),
     deleted,
-    isFinal: true,
+    waiting: 'final',
   }
   return [appsVerdict]
 }
@@ -111,7 +111,7 @@ function judgeCrashes({ ledger }: LedgerView, { accepted }: GateRunInfo): readon
   const suggestion = suggest`read why in its sandbox, and undo what the run has changed; or go on although it crashes:  ${gateOverrideCommandTemplate}`
   return [
     ...verdicts,
-    { passed: false, observed, expected, suggestion, differences: run.map(nameCrash), isFinal: true },
+    { passed: false, observed, expected, suggestion, differences: run.map(nameCrash), waiting: 'final' },
   ]
 }
 
@@ -153,7 +153,7 @@ export const tasksReturnCheck: GateCheck<'tasks-return'> = async (check, ctx, { 
   const verdict = mergeVerdicts(
     [
       tasksVerdict,
-      ...(tasksVerdict.passed || tasksVerdict.onlyWarns ? await askSdkPlans(ctx, services, signal) : []),
+      ...(tasksVerdict.passed || tasksVerdict.waiting === 'only-warns' ? await askSdkPlans(ctx, services, signal) : []),
       ...(await askKafka(ctx, restarted, signal)),
     ],
     expected,

@@ -36,7 +36,7 @@ async function overAnswers(
 }
 
 test('a verdict that only warns holds its gate for the whole time, and then lets it pass', async () => {
-  const verdict = { passed: false, observed: 'a job is missing', expected: '', onlyWarns: true } as const
+  const verdict = { passed: false, observed: 'a job is missing', expected: '', waiting: 'only-warns' } as const
   expect(await overAnswers({ within: 60, every: 5, steady: 0 }, [verdict])).toMatchObject({
     outcome: { run: 'finished' },
     journaled: ['gate-unwell a job is missing', 'gate-passed a job is missing'],
@@ -291,7 +291,7 @@ test.each<[string, (poll: number) => string[], string, number]>([
   ['each goes in time, and there is always a next one', poll => [`task ${Math.floor(poll / 4)}`], 'finished', 80],
   ['one lasts among those that go', poll => ['a', `task ${poll}`], 'paused', 60],
 ])('differences that may come and go, of which %s', async (_, name, run, seconds) => {
-  const verdict = { passed: false, observed: 'lacks', expected: '', mayFlap: true } as const
+  const verdict = { passed: false, observed: 'lacks', expected: '', waiting: 'may-flap' } as const
   const answers = Array.from({ length: 100 }, (_, poll) => ({ ...verdict, differences: name(poll) }))
 
   expect(await overAnswers({ within: 60, every: 10, steady: 0 }, answers)).toMatchObject({ outcome: { run }, seconds })
@@ -349,7 +349,7 @@ test('a master that failed untouched gets its turn while another one has had its
 test('a final verdict does not wait out the time limit', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
   const answer = vi.fn(
-    async (): Promise<CheckVerdict> => ({ passed: false, observed: 'gone', expected: '', isFinal: true }),
+    async (): Promise<CheckVerdict> => ({ passed: false, observed: 'gone', expected: '', waiting: 'final' }),
   )
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
 
@@ -402,7 +402,7 @@ test('on resume, gates in front of what is finished are not asked, those after i
   expect(second.told.flatMap(event => (event.event === 'gate-passed' ? [event.part] : []))).toEqual(['after'])
 })
 
-const lacks = { passed: false, observed: 'lacks', expected: '', differences: ['a'], mayFlap: true } as const
+const lacks = { passed: false, observed: 'lacks', expected: '', differences: ['a'], waiting: 'may-flap' } as const
 const election = new Error('no leader')
 
 test.each([

@@ -1,7 +1,7 @@
 // A journal stores facts as fields. Only what older releases stored as sentences is parsed.
 import { expect, test } from 'vitest'
 import { afterAbandoningRun, type Suggestion, suggest, toSuggestionValue } from '../../../src/base/text/suggestion.ts'
-import type { RunEvent } from '../../../src/engine/events.ts'
+import { type RunEvent, runEventSchema } from '../../../src/engine/events.ts'
 import { decodeJournal, encodeJournalRecord } from '../../../src/engine/journal.ts'
 import { migrateEvent } from '../../../src/engine/migrate-journal.ts'
 import { everyPart } from '../../security/every-part.ts'
@@ -36,4 +36,17 @@ test.each(['new', 'old'])("an older release's swap still says that it has starte
   expect(migrateEvent({ event: 'step-finished', part: 'swap/start', found: 'absent', evidence })).toMatchObject({
     outcome,
   })
+})
+
+test.each([
+  ['mayFlap', 'may-flap'],
+  ['onlyWarns', 'only-warns'],
+  ['isRoutine', 'routine'],
+  ['isFinal', 'final'],
+])("an older release's verdict with %s waits in the same way", (flag, waiting) => {
+  const verdict = { well: false, saw: 'a', wanted: 'b', [flag]: true }
+
+  const event = runEventSchema.parse(migrateEvent({ event: 'gate-unwell', part: 'p', verdict }))
+
+  expect(event).toHaveProperty('verdict', { passed: false, observed: 'a', expected: 'b', waiting })
 })

@@ -49,7 +49,7 @@ describe('a task that a restart would end, or that Mesos has lost', () => {
     const run = await begin()
     start('/web', 'a1', { state: 'TASK_STAGING', statuses: [] })
 
-    expect(await run.ask('agents/a1/tasks-survive')).toMatchObject({ passed: false, onlyWarns: true })
+    expect(await run.ask('agents/a1/tasks-survive')).toMatchObject({ passed: false, waiting: 'only-warns' })
   })
 
   test('needs no acceptance in an ignored group', async () => {
@@ -73,7 +73,7 @@ describe('a missing instance', () => {
       expect(await run.ask(gate)).toMatchObject({
         passed: false,
         observed: '/web lacks 1 of 3 (ended on a2)',
-        mayFlap: true,
+        waiting: 'may-flap',
       })
   })
 
@@ -102,7 +102,7 @@ describe('a missing instance', () => {
 
     const verdict = await run.ask('agents/a2/still-healthy')
 
-    expect([verdict.observed, verdict.mayFlap]).toEqual(['/web lacks 1 of 3 (ended on a1)', undefined])
+    expect([verdict.observed, verdict.waiting]).toEqual(['/web lacks 1 of 3 (ended on a1)', undefined])
   })
 
   test('is not back before its health check has a result', async () => {
@@ -384,7 +384,7 @@ describe('an app that is gone', () => {
     for (const gate of ['masters/still-healthy', 'agents/a1/still-healthy'])
       expect(await run.ask(gate)).toMatchObject({
         passed: false,
-        isFinal: true,
+        waiting: 'final',
         observed: '/db has vanished while Marathon got its new version',
         suggestion: expect.stringContaining('upgrade.ignoredGroups'),
       })
@@ -397,7 +397,7 @@ describe('an app that is gone', () => {
     remove('/preview/a')
     await run.beforeMaster()
     remove('/db', '/web')
-    expect(await run.beforeMaster()).toMatchObject({ passed: false, isFinal: true, deleted: ['/web', '/db'] })
+    expect(await run.beforeMaster()).toMatchObject({ passed: false, waiting: 'final', deleted: ['/web', '/db'] })
 
     const { text } = report(run, { backupsOfApps: new Map([['/db', { backup: 'B', isRead: true }]]) })
 

@@ -70,11 +70,11 @@ describe('after its turn', () => {
     ['volume', '', undefined],
     ['reservation', '', undefined],
     [undefined, 'must-return', undefined],
-    [undefined, '', true],
-    ['reservation', 'may-end', true],
+    [undefined, '', 'only-warns'],
+    ['reservation', 'may-end', 'only-warns'],
   ] as const)(
-    'a task with %s, of a framework named %j, is waited for; only with a warning: %s',
-    async (holds, kind, onlyWarns) => {
+    'a task with %s, of a framework named %j, is waited for; the kind of waiting: %s',
+    async (holds, kind, waiting) => {
       const { beforeTurn, afterTurn, end, start } = await maintenance(holds, { kind })
       await beforeTurn('a1')
       end('a1')
@@ -82,7 +82,7 @@ describe('after its turn', () => {
       const verdict = await afterTurn('a1')
 
       expect(verdict).toMatchObject({ passed: false, observed: 'store lacks 1 task that ran on a1' })
-      expect(verdict.onlyWarns).toBe(onlyWarns)
+      expect(verdict.waiting).toBe(waiting)
       start('a1')
       expect(await afterTurn('a1')).toMatchObject({ passed: true })
     },

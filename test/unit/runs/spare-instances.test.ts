@@ -232,7 +232,7 @@ describe('the run', () => {
       for (const node of nodes) start('/young', node)
       getApp('/young').instances = 3
       const run = fakeRun(fake, await drain(fake, ['a1']))
-      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false, onlyWarns: true })
+      expect(await run.ask('agents/a1/can-lose-tasks')).toMatchObject({ passed: false, waiting: 'only-warns' })
 
       pass(300)
 
@@ -448,7 +448,7 @@ describe('an app that was stable', () => {
     expect(await crash('a1', 'a1')).toMatchObject({ passed: true })
     expect(await crash('a1')).toMatchObject({
       passed: false,
-      isFinal: true,
+      waiting: 'final',
       observed: '/pay was stable, and has crashed 3 times on finished agents',
     })
     run.override('agents/a2/still-healthy')

@@ -49,7 +49,7 @@ test('most jobs at once pause before any node, until that is overridden', async 
 
   expect(await run.ask(beforeMaster)).toMatchObject({
     passed: false,
-    isFinal: true,
+    waiting: 'final',
     observed: expect.stringContaining('clean-up'),
   })
   run.override(beforeMaster)

@@ -46,6 +46,6 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async ({ of }, ct
     ...atThisGate(deployments.map(({ id }) => `deployment ${id}`)),
     ...(toCancel
       ? { suggestion: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${toCancel.id}` }
-      : { suggestion: 'wait for the deployment, which has only just begun', isRoutine: true }),
+      : { suggestion: 'wait for the deployment, which has only just begun', waiting: 'routine' }),
   }
 }

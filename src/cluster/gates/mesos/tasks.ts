@@ -73,7 +73,7 @@ export async function checkTasksSurvive(
     expected,
     // An app's task that has never served is not missed, and Marathon starts it again.
     ...(endingTasks.every(({ task }) => task.state === 'TASK_STAGING' && identifyTask(task).isApp) && {
-      onlyWarns: true,
+      waiting: 'only-warns',
     }),
     differences: endingTasks.map(nameTaskEnd),
     suggestion: isRehearsal

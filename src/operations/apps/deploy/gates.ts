@@ -29,7 +29,7 @@ export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods, 
     observed: formatShortList(unhealthyTexts, '; '),
     expected,
     suggestion: suggest`find out why:  dcos marathon app show ID`,
-    ...(onlyWarns ? { onlyWarns, down: unhealthyTexts } : atThisGate(unhealthyTexts)),
+    ...(onlyWarns ? { waiting: 'only-warns', down: unhealthyTexts } : atThisGate(unhealthyTexts)),
   }
 }
 

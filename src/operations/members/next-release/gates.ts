@@ -19,7 +19,7 @@ import {
 function failFor(changes: readonly ReleaseChange[], expected: string): CheckVerdict {
   const differences = changes.map(formatReleaseChange)
   const suggestion = suggest`${putReleaseBackAdvice}; or go on as it is:  ${gateOverrideCommandTemplate}`
-  return { passed: false, observed: differences.join('; '), expected, suggestion, differences, isFinal: true }
+  return { passed: false, observed: differences.join('; '), expected, suggestion, differences, waiting: 'final' }
 }
 
 export const keepsReleaseCheck: GateCheck<'keeps-release'> = async ({ node, accepted }, ctx) => {
@@ -60,6 +60,6 @@ export const notDowngradedCheck: GateCheck<'not-downgraded'> = async ({ node, ve
     expected,
     suggestion: suggest`${putReleaseBackAdvice}, and restart ${node} by hand; or accept it for all members:  ${gateOverrideCommandTemplate}`,
     differences: [`a member goes back to ${runningVersion}`],
-    isFinal: true,
+    waiting: 'final',
   }
 }

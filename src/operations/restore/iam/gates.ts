@@ -30,7 +30,7 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
   if (changedTables.length === 0) return passVerdict(`${usersText}; every table is as in the backup`, expected)
   if (liveDumpSummary.rowHashByUid.size === 0 && backupDumpSummary.rowHashByUid.size > 0) {
     const suggestion = suggest`to go on without users, so that the first to log in becomes administrator:  ${gateOverrideCommandTemplate}`
-    return { passed: false, isFinal: true, observed: 'no users', expected, suggestion }
+    return { passed: false, waiting: 'final', observed: 'no users', expected, suggestion }
   }
   return failVerdict(
     `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,

@@ -15,7 +15,7 @@ export const volumesKeptCheck: GateCheck<'volumes-kept'> = async ({ restored, ac
   if (lost.length > 0) {
     const observed = `it would destroy the volume of ${formatShortList(lost.map(({ service, node }) => `${service} on ${node}`))}`
     const names = lost.map(({ id, node }) => `the loss of volume ${id} on ${node}`)
-    return { passed: false, isFinal: true, observed, expected, suggestion, ...atThisGate(names) }
+    return { passed: false, waiting: 'final', observed, expected, suggestion, ...atThisGate(names) }
   }
   const silentNodes = unasked.flatMap(({ node, isDeactivated }) => (isDeactivated ? [] : node))
   if (silentNodes.length === 0) return passVerdict('none but those of the plan', expected)

@@ -70,11 +70,11 @@ export const appsRestartedCheck: GateCheck<'apps-restarted'> = async ({ apps, se
     ]
     return problems.length === 0
       ? { passed: true, observed: `${formatCount(running.length, 'task')} in Mesos`, expected, ...down }
-      : { passed: false, onlyWarns: true, observed: problems.join('. '), expected, suggestion, ...down }
+      : { passed: false, waiting: 'only-warns', observed: problems.join('. '), expected, suggestion, ...down }
   } catch (error) {
     const observed = `Can't tell whether the services run again: ${errorMessage(error)}`
     const down = served.length > 0 && { down: served.map(({ name }) => `${name} (unknown)`) }
-    return { passed: false, unknown: true, onlyWarns: true, observed, expected, ...down }
+    return { passed: false, unknown: true, waiting: 'only-warns', observed, expected, ...down }
   }
 }
 

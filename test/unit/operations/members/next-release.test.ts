@@ -64,7 +64,7 @@ describe.each(['3.8.6', '3.9.4', '3.10.0'])('a next start with %s after 3.9.5', 
   test('pauses a run before the stop, unless just that release was accepted', async () => {
     const { ask } = ensemble(nextVersion)
 
-    expect(await ask(keepsRelease)).toMatchObject({ passed: false, observed: text, isFinal: true })
+    expect(await ask(keepsRelease)).toMatchObject({ passed: false, observed: text, waiting: 'final' })
     expect(await ask({ ...keepsRelease, accepted: '3.7.2' })).toMatchObject({ passed: false })
     expect(await ask({ ...keepsRelease, accepted: nextVersion })).toMatchObject({ passed: true })
   })

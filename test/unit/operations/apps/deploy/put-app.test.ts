@@ -116,7 +116,7 @@ describe('an app that is to be given back', () => {
 
     const check = { type: 'apps-settled', apps: ['/a'], pods: [], onlyWarns: true } as const
     expect(await appsSettledCheck(check, ctx, gateContextOf())).toMatchObject({
-      onlyWarns: true,
+      waiting: 'only-warns',
       down: ['/a is being deployed'],
     })
   })

@@ -178,7 +178,7 @@ describe('the restore', () => {
     )
 
     expect(m1.read(getSuggestedArgs(error.suggestion).at(-1) ?? '')).toBe('bad SQL\n')
-    expect(verdict).toMatchObject({ passed: false, isFinal: true })
+    expect(verdict).toMatchObject({ passed: false, waiting: 'final' })
     expect(String(verdict.suggestion)).toContain('becomes administrator')
   })
 

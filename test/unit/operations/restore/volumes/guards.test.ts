@@ -139,7 +139,7 @@ describe('a restore that lacks a volume', () => {
     expect(await verdictOf(fake, defined(decision.check))).toMatchObject({ passed: true })
     expect(await verdictOf(fake, { ...defined(decision.check), accepted: [] })).toMatchObject({
       passed: false,
-      isFinal: true,
+      waiting: 'final',
       observed: expect.stringContaining('/data/paused'),
     })
   })

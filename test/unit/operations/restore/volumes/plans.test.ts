@@ -130,7 +130,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     expect(await ask(taskId)).toMatchObject({ passed: true })
     expect(await ask()).toMatchObject({
       passed: false,
-      onlyWarns: true,
+      waiting: 'only-warns',
       observed: 'Still starting: /toplevel (0 of 1)',
     })
     expect((await ask(taskId.replace(/1$/, '2'))).observed).toBe(
