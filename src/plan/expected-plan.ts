@@ -118,7 +118,9 @@ const getTaskName = (taskId: string): string =>
   taskId.replace(/[._-]*(instance-)?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}.*/, '') || taskId
 
 function summarizeTaskLosses(plan: DcosPlan) {
-  const checks = listChecks(plan).flatMap(check => (check.type === 'may-go-down' && check.restart) || [])
+  const checks = listChecks(plan).flatMap(check =>
+    check.type === 'may-go-down' && check.stop.kind === 'restart' ? check.stop : [],
+  )
   const tasks = checks.flatMap(({ accepted }) =>
     accepted.flatMap(({ framework, ids }) => ids.map(id => ({ framework, id }))),
   )

@@ -282,7 +282,8 @@ export const sampleChecks: { readonly [A in Check['type']]: Extract<Check, { typ
     id: '68f22737-S0',
     named: ['/db'],
     covered: ['/web'],
-    restart: {
+    stop: {
+      kind: 'restart',
       target: { version: '2.2.1' },
       accepted: [{ framework: '68f22737-0001', ids: ['web.1'] }],
       acceptedFrameworks: ['F'],

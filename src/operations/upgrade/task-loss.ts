@@ -136,7 +136,7 @@ function readAcceptance(savedPlan: DcosPlan): TaskAcceptance {
     .filter(({ what }) => what === taskLossRisk || what === laterTaskLossRisk)
     .map(risk => ({ losses: [], ...risk }))
   const restarts = (risks.length > 0 ? listChecks(savedPlan) : []).flatMap(check =>
-    check.type === 'may-go-down' && check.restart ? { node: check.node, ...check.restart } : [],
+    check.type === 'may-go-down' && check.stop.kind === 'restart' ? { node: check.node, ...check.stop } : [],
   )
   return {
     risks,

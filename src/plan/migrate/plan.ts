@@ -68,8 +68,17 @@ function mergeNotes(plan: Fields): unknown {
 /** To rename a check or one of its fields, add a row. */
 const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fields>([
   // Up to 0.9.0, each command had gates of its own before and after an agent's tasks ended.
-  ['apps-no-worse', ({ node }, id) => ({ type: id.startsWith('after/') ? 'tasks-return' : 'may-go-down', node })],
-  ['tasks-survive', ({ type: _, node, ...restart }) => ({ type: 'may-go-down', node, restart })],
+  [
+    'apps-no-worse',
+    ({ node }, id) =>
+      id.startsWith('after/')
+        ? { type: 'tasks-return', node }
+        : { type: 'may-go-down', node, stop: { kind: 'keeps-tasks' } },
+  ],
+  [
+    'tasks-survive',
+    ({ type: _, node, ...restart }) => ({ type: 'may-go-down', node, stop: { ...restart, kind: 'restart' } }),
+  ],
   [
     'can-lose-tasks',
     ({ node, id, accepted, staysDrained, isActivated }) =>
@@ -77,12 +86,13 @@ const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fiel
         type: 'may-go-down',
         node,
         id,
-        endsAll: true,
+        stop: { kind: 'ends-all' },
         named: z.array(z.string().transform(sanitizeServiceName)).safeParse(accepted).data,
         staysDrained,
         isActivated,
       }),
   ],
+  ['may-go-down', addKindOfStop],
   ['can-drain', migrateCanDrain],
   ['as-before', migrateAsBefore],
   ['apps-spread', () => ({ type: 'apps-settled', apps: [], pods: [] })],
@@ -92,13 +102,24 @@ const checkMigrations = new Map<unknown, (check: Fields, gateId: string) => Fiel
 const withoutUndefined = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 
+/** Up to 0.10.0, the check had `endsAll`, `restart` or neither. Any other mixture is left for the schema to refuse. */
+function addKindOfStop(check: Fields): Fields {
+  if ('stop' in check) return check
+
+  const { endsAll, restart } = check
+  if (endsAll === true) return withoutUndefined({ ...check, endsAll: undefined, stop: { kind: 'ends-all' } })
+  if (isObject(restart))
+    return withoutUndefined({ ...check, restart: undefined, stop: { ...restart, kind: 'restart' } })
+  return { ...check, stop: { kind: 'keeps-tasks' } }
+}
+
 const agentsSchema = z.array(z.object({ node: z.string() }))
 
 /** In the turn of one agent, it also counted the tasks. The plan's preflight still asks Mesos. */
 function migrateCanDrain({ countsTasks, ...check }: Fields): Fields {
   const [agent] = agentsSchema.safeParse(check.agents).data ?? []
   return countsTasks && agent
-    ? { type: 'may-go-down', node: agent.node, endsAll: true, restartsSingleApps: true }
+    ? { type: 'may-go-down', node: agent.node, stop: { kind: 'ends-all' }, restartsSingleApps: true }
     : check
 }
 

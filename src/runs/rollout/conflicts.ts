@@ -18,8 +18,9 @@ type TurnJudge = ReturnType<typeof createTurnJudge>
 const endsTasks = ({ parts }: Lane<Action, Check>): boolean =>
   parts.some(part => {
     if (part.kind !== 'gate' || part.check.type !== 'may-go-down') return false
-    const { endsAll, restart: { accepted = [], acceptedFrameworks = [] } = {} } = part.check
-    return endsAll ?? accepted.length + acceptedFrameworks.length > 0
+    const { stop } = part.check
+    if (stop.kind === 'restart') return stop.accepted.length + stop.acceptedFrameworks.length > 0
+    return stop.kind === 'ends-all'
   })
 
 const movesInstances = (lane: Lane<Action, Check>): boolean =>

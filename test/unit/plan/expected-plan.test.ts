@@ -70,7 +70,7 @@ test('a check may vanish only if it follows tasks', () => {
 
 describe('outages of apps', () => {
   const losing = (covered: readonly string[], named: readonly string[] = []) =>
-    planOf({ type: 'may-go-down', node: 'a1', covered, named }, restart)
+    planOf({ type: 'may-go-down', node: 'a1', covered, named, stop: { kind: 'keeps-tasks' } }, restart)
 
   test('may be fewer', () => {
     expect(listDeviations(losing(['/web'], ['/db']), losing([], ['/db']))).toEqual([])
@@ -133,7 +133,7 @@ describe('tasks that end', () => {
         ([node, ids]): Check => ({
           type: 'may-go-down',
           node,
-          restart: { accepted: [{ framework: 'F1', ids }], acceptedFrameworks },
+          stop: { kind: 'restart', accepted: [{ framework: 'F1', ids }], acceptedFrameworks },
         }),
       ),
       restart,

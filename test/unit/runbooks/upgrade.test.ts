@@ -94,7 +94,7 @@ test('no agent goes down before its next start, the apps and its tasks were chec
     )
     expect(before).toMatchObject([
       { kind: 'gate', check: { type: 'attributes-kept', node } },
-      { kind: 'gate', check: { type: 'may-go-down', node, restart: {} } },
+      { kind: 'gate', check: { type: 'may-go-down', node, stop: { kind: 'restart' } } },
       { kind: 'gate', check: { type: 'healthy-before-turn', node } },
       { kind: 'gate', guardsRollout: true, check: { type: 'still-healthy', node } },
     ])

@@ -242,7 +242,7 @@ describe('may-go-down, if no task ends', () => {
   const ask = (change: (fake: FakeContext) => void) => {
     const fake = fakeContext()
     change(fake)
-    return verdictOf(fake, { type: 'may-go-down', node: 'a2' })
+    return verdictOf(fake, { type: 'may-go-down', node: 'a2', stop: { kind: 'keeps-tasks' } })
   }
   const web = (app: Partial<FakeContext['marathon']['apps'][number]>) => (fake: FakeContext) =>
     void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })

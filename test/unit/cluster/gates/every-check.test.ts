@@ -27,7 +27,7 @@ const every: typeof sampleChecks = {
   ...sampleChecks,
   'docker-supported': { type: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
   'host-changes': { type: 'host-changes', node: 'a1', before: {} },
-  'may-go-down': { type: 'may-go-down', node: 'a1', id: '68f22737-S0', endsAll: true },
+  'may-go-down': { type: 'may-go-down', node: 'a1', id: '68f22737-S0', stop: { kind: 'ends-all' } },
   'can-drain': { type: 'can-drain', agents: [{ node: 'a1', id: '68f22737-S0' }] },
   'tasks-return': { type: 'tasks-return', node: 'a1' },
   'machine-registered': {

@@ -27,7 +27,11 @@ function clusterWith(tasks: FakeTask[], checkpoint = true): FakeContext {
 }
 
 const surviveWith = (more: object) =>
-  ({ type: 'may-go-down', node: 'a1', restart: { accepted: [], acceptedFrameworks: [], ...more } }) as const
+  ({
+    type: 'may-go-down',
+    node: 'a1',
+    stop: { kind: 'restart', accepted: [], acceptedFrameworks: [], ...more },
+  }) as const
 const survive = surviveWith({})
 
 describe('before an agent goes down', () => {

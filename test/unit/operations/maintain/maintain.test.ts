@@ -92,7 +92,11 @@ const firstLane = (planned: DcosPlan): string | undefined =>
 
 describe('gates', () => {
   const canLose = ({ ctx, agent }: FakeContext, node = 'a1') =>
-    mayGoDownCheck({ type: 'may-go-down', node, id: agent(node).id, endsAll: true }, ctx, gateContextOf({ signal }))
+    mayGoDownCheck(
+      { type: 'may-go-down', node, id: agent(node).id, stop: { kind: 'ends-all' } },
+      ctx,
+      gateContextOf({ signal }),
+    )
 
   test('an instance that runs counts only once it is healthy', async () => {
     const withHealthy = (tasksHealthy: number) => cluster(['a1', 'a2'], {}, { healthChecks: [{}], tasksHealthy })
@@ -129,7 +133,7 @@ describe('gates', () => {
   })
 
   test('an agent that has got a new id since the plan is judged by the tasks that it has now', async () => {
-    const check = { type: 'may-go-down', node: 'a1', id: 'old-S9', endsAll: true } as const
+    const check = { type: 'may-go-down', node: 'a1', id: 'old-S9', stop: { kind: 'ends-all' } } as const
     expect(await mayGoDownCheck(check, cluster(['a1']).ctx, gateContextOf({ signal }))).toMatchObject({
       passed: false,
       differences: [expect.stringContaining('/web')],
