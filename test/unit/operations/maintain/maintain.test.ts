@@ -283,7 +283,7 @@ describe('gates', () => {
     const ask = (run: string) =>
       sameMachineCheck({ type: 'same-machine', node: 'a1' }, ctx, gateContextOf({ signal, run: { run } as never }))
     node('a1').bootSays = { data: 'xfs /srv srv.mount /srv/mesos', mount: '/srv xfs rw /dev/sdb 1-2' }
-    await noteMachineState(ctx, 'a1', { run: 'this' } as never)
+    await noteMachineState(ctx, 'a1', stepContextOf({ run: 'this' }))
     expect(await ask('this')).toMatchObject({ passed: true })
 
     node('a1').bootSays = {}
@@ -649,7 +649,7 @@ test("the start of a command is noted by the agent's clock, with which its tasks
   const { ctx, node } = cluster()
   vi.spyOn(node('a1').host, 'run').mockResolvedValueOnce({ exit: 0, stdout: '950\n', stderr: '' })
 
-  await noteCommandStart(ctx, 'a1', { run: 'r1' } as never)
+  await noteCommandStart(ctx, 'a1', stepContextOf({ run: 'r1' }))
 
   expect(await readCommandStart(ctx, 'a1', 'r1')).toBe(950)
 })
