@@ -11,12 +11,22 @@ export const isSeverityAtLeast = (severity: Severity, minSeverity: Severity): bo
 /** A sort comparator that puts the highest severity first. */
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
 
-/** What is wrong. */
+/** What is wrong, and what to do about it. */
 export interface Problem {
   readonly message: string
   readonly suggestion?: Suggestion | undefined
   /** True if it could not be found out, so there may be no problem at all. */
   readonly isUnknown?: boolean
+}
+
+/** A problem for which there is always something to do. */
+export interface ActionableProblem extends Problem {
+  readonly suggestion: Suggestion
+}
+
+/** A problem with several things to do, in the order in which to try them. */
+export interface ProblemWithSuggestions extends Omit<Problem, 'suggestion'> {
+  readonly suggestions: readonly Suggestion[]
 }
 
 interface DetailedProblem extends Problem {

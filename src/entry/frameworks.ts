@@ -3,7 +3,7 @@
 import { usageError } from '../base/errors.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { withCluster } from '../cli/open-cluster.ts'
-import { formatPackageList, listInstalledPackages } from '../operations/frameworks/list-packages.ts'
+import { formatPackageList, listInstalledPackages, toPackageListJson } from '../operations/frameworks/list-packages.ts'
 import { planFrameworkCleanup } from '../operations/frameworks/plan-cleanup.ts'
 import { type PackageUpgradeFlags, planPackageUpgrade } from '../operations/frameworks/plan-upgrade.ts'
 import { type PlanCommandFlags, planAndRun, type RunCommand } from '../runs/plan-and-run.ts'
@@ -21,7 +21,7 @@ export async function runFrameworksUpgrade(
     throw usageError('Say which app to upgrade.', suggest`see all packages:  dcosctl frameworks upgrade`)
   const packageList = await withCluster(flags, ctx => listInstalledPackages(ctx, flags.dcos))
   command.printResult(formatPackageList(packageList, command.hasColours()))
-  return packageList
+  return toPackageListJson(packageList)
 }
 
 export async function runFrameworksCleanup(

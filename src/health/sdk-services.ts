@@ -30,8 +30,8 @@ async function judge(
   scheduler: Service,
 ): Promise<Omit<SdkServiceState, 'name'>> {
   const { instances, servingCount, wantedCount } = service
-  const lacking = (count: number, ...next: readonly Suggestion[]) =>
-    ({ state: 'unhealthy', message: `${servingCount} of its ${count} pods serve`, next }) as const
+  const lacking = (count: number, ...suggestions: readonly Suggestion[]) =>
+    ({ state: 'unhealthy', message: `${servingCount} of its ${count} pods serve`, suggestions }) as const
   const seeFrameworks = suggest`see its tasks, and whether its scheduler is connected:  dcosctl frameworks list`
   const isRecent = (timeMs: number, steps = 1) => Date.now() - timeMs < steps * getStuckAfterMs(ctx)
   const settingsMs = Date.parse(scheduler.version ?? '')
@@ -45,20 +45,20 @@ async function judge(
     (hasNewSettings || isRecent(service.unsettledAt * 1000))
   // A suspended service has nobody to ask, and may have been stopped on purpose.
   if (scheduler.wantedCount === 0 && instances.length === 0)
-    return { state: 'healthy', message: 'it is suspended', next: [] }
+    return { state: 'healthy', message: 'it is suspended', suggestions: [] }
   try {
     const plans = await fetchIncompletePlans(ctx, scheduler.name)
     const blocked = plans.findLast(plan => !isDeploying(plan))
-    if (blocked) return { state: 'unhealthy', message: blocked.message, next: [blocked.suggestion] }
-    if (plans[0]) return { state: 'deploying', message: plans[0].message, next: [] }
+    if (blocked) return { state: 'unhealthy', message: blocked.message, suggestions: [blocked.suggestion] }
+    if (plans[0]) return { state: 'deploying', message: plans[0].message, suggestions: [] }
     // A scheduler ignores the checks of a pod that has once been ready, and hears of a lost agent only after minutes.
     const sickNodes = instances.flatMap(({ node, mayServe }) => (mayServe ? [] : node))
-    if (sickNodes.length === 0) return { state: 'healthy', message: 'its plans are complete', next: [] }
+    if (sickNodes.length === 0) return { state: 'healthy', message: 'its plans are complete', suggestions: [] }
     return lacking(instances.length, `see why in the logs of its tasks on ${formatShortList([...new Set(sickNodes)])}`)
   } catch (error) {
     if (hasNewSettings && scheduler.servingCount < scheduler.wantedCount)
-      return { state: 'deploying', message: 'its scheduler is starting', next: [] }
+      return { state: 'deploying', message: 'its scheduler is starting', suggestions: [] }
     if (servingCount < wantedCount) return lacking(wantedCount, seeFrameworks)
-    return { state: 'unknown', message: errorMessage(error), next: [seeFrameworks] }
+    return { state: 'unknown', message: errorMessage(error), suggestions: [seeFrameworks] }
   }
 }

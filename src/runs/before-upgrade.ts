@@ -43,7 +43,7 @@ export async function reportWhetherUpgradeCanStart(
       return {
         warnings: [],
         waits: [],
-        blockers: [{ id: 'plan', message: errorMessage(error), suggestion: findErrorSuggestion(error) ?? null }],
+        blockers: [{ id: 'plan', message: errorMessage(error), suggestion: findErrorSuggestion(error) }],
         toAccept: [],
       }
     },

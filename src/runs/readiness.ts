@@ -1,6 +1,7 @@
 // Answers "could this plan start now?" by asking its first checks once. Changes nothing.
 
 import { errorMessage, findErrorSuggestion, refusedError } from '../base/errors.ts'
+import type { Problem } from '../base/findings.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -19,10 +20,8 @@ import { type CheckVerdict, type Gate, listTopLevelParts } from '../plan/types.t
 import { gateChecks } from './gates.ts'
 import { warnOfCertificateEndInRun } from './login-certificates.ts'
 
-export interface Blocker {
+export interface Blocker extends Problem {
   readonly id: string
-  readonly message: string
-  readonly suggestion: Suggestion | null
 }
 
 export interface FirstAnswers {
@@ -102,13 +101,13 @@ export async function askFirstChecks(plan: DcosPlan, ctx: ClusterContext, endsRu
       id,
       message: `"${title}" fails: ${observed}`,
       // An override only makes sense during a run.
-      suggestion: offersOverride(suggestion) ? null : (suggestion ?? null),
+      suggestion: offersOverride(suggestion) ? undefined : suggestion,
     }))
   const ways = listWaysOn(plan)
   const openRisks = listMissingAcceptances(plan).map(name => ({
     id: 'risk',
     message: `The risk ${name} is not accepted.`,
-    suggestion: ways[0] ?? null,
+    suggestion: ways[0],
   }))
   const lateness = findWindowBlocker(plan, Date.now())
   const suggestion = suggest`give it a later end:  --until TIME`

@@ -1,8 +1,9 @@
 // Starts the nodes of DC/OS that a run has taken down, before that run is abandoned.
 
 import { errorMessage } from '../base/errors.ts'
+import type { ActionableProblem } from '../base/findings.ts'
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
-import { type Suggestion, suggest } from '../base/text/suggestion.ts'
+import { suggest } from '../base/text/suggestion.ts'
 import { findRunningStep } from '../clients/ssh/node-step.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../cluster/discovery/nodes/node.ts'
@@ -15,11 +16,9 @@ import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { listSteps, type NodeName } from '../plan/types.ts'
 
-export interface StoppedNode {
+export interface StoppedNode extends ActionableProblem {
   readonly node: NodeName
   readonly state: 'started' | 'down' | 'unknown'
-  readonly message: string
-  readonly suggestion: Suggestion
 }
 
 /** Never throws for a node. Without the lock it starts nothing, since another run may be at work. */

@@ -1,12 +1,13 @@
 // Finds out whether a cron daemon runs on this host.
+
 import { readdir } from 'node:fs/promises'
+import type { ActionableProblem } from '../base/findings.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { isProcessAlive, readProcessStatus } from '../cluster/lock/process-alive.ts'
-import type { ScheduleProblem } from './schedule-health.ts'
 
-export const noCronDaemon: ScheduleProblem = {
-  what: 'no cron daemon is running on this host',
-  next: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
+export const noCronDaemon: ActionableProblem = {
+  message: 'no cron daemon is running on this host',
+  suggestion: suggest`start it:  sudo systemctl enable --now cron || sudo systemctl enable --now crond`,
 }
 
 /** The process names of the cron daemon: cron on Debian, crond on Red Hat. */

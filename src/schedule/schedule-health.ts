@@ -1,5 +1,6 @@
 // Checks that scheduled backups succeed, from the last result and the age of the newest good backup. Pure.
 
+import type { ActionableProblem } from '../base/findings.ts'
 import { type Suggestion, shell, suggest } from '../base/text/suggestion.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup-command/newest-good.ts'
@@ -10,32 +11,33 @@ import { type UpkeepTask, upkeepTaskNouns, upkeepTasks } from '../runs/notify/ba
 import type { ScheduleMetadata } from './managed-file.ts'
 import { getPreviousStarts } from './start-times.ts'
 
-export interface ScheduleProblem {
-  readonly what: string
-  readonly next: Suggestion
-}
-
 const takeBackupSuggestion = suggest`take one, and see why it fails:  dcosctl backup`
 
 export function findLastBackupProblem(
   { started, ended: ending }: LastBackupRecord,
   lastBackupState: PreviousBackupState,
-): ScheduleProblem | undefined {
+): ActionableProblem | undefined {
   switch (lastBackupState.kind) {
     case 'ended':
       if (!ending || ending.exit === 0 || ending.code === 'SKIPPED') return undefined
       if (ending.code === 'CHECK_FAILED')
-        return { what: 'the last backup lacks a part or a copy', next: suggest`see which:  dcosctl backup list` }
-      return { what: `the last backup failed (${ending.code}, exit ${ending.exit})`, next: takeBackupSuggestion }
+        return {
+          message: 'the last backup lacks a part or a copy',
+          suggestion: suggest`see which:  dcosctl backup list`,
+        }
+      return {
+        message: `the last backup failed (${ending.code}, exit ${ending.exit})`,
+        suggestion: takeBackupSuggestion,
+      }
     case 'killed':
       return {
-        what: `the last backup, started ${started}, was killed (process ${lastBackupState.pid})`,
-        next: takeBackupSuggestion,
+        message: `the last backup, started ${started}, was killed (process ${lastBackupState.pid})`,
+        suggestion: takeBackupSuggestion,
       }
     case 'hangs':
       return {
-        what: `the last backup, started ${started}, seems to hang (process ${lastBackupState.pid})`,
-        next: suggest`end it, then take a new one:  kill ${lastBackupState.pid}`,
+        message: `the last backup, started ${started}, seems to hang (process ${lastBackupState.pid})`,
+        suggestion: suggest`end it, then take a new one:  kill ${lastBackupState.pid}`,
       }
     case 'at work':
     case 'unknown':
@@ -48,14 +50,17 @@ const upkeepSuggestions: Readonly<Record<UpkeepTask, Suggestion>> = {
   verify: suggest`see which backups are damaged:  dcosctl backup verify --all --level stored`,
 }
 
-export function findUpkeepProblems(attempts: UpkeepRecord['attempts'], now: Date): readonly ScheduleProblem[] {
-  const problems: ScheduleProblem[] = []
+export function findUpkeepProblems(attempts: UpkeepRecord['attempts'], now: Date): readonly ActionableProblem[] {
+  const problems: ActionableProblem[] = []
   for (const task of upkeepTasks) {
     const attempt = attempts[task]
     const failure = attempt && findUpkeepFailure(attempt, now)
     if (failure === undefined) continue
     const reason = failure.replaceAll('\n', ' ').replace(/\.$/, '')
-    problems.push({ what: `the last ${upkeepTaskNouns[task]} failed: ${reason}`, next: upkeepSuggestions[task] })
+    problems.push({
+      message: `the last ${upkeepTaskNouns[task]} failed: ${reason}`,
+      suggestion: upkeepSuggestions[task],
+    })
   }
   return problems
 }
@@ -79,25 +84,25 @@ export function findBackupAgeProblem(
   scheduleTiming: ScheduleTiming,
   nowOrBackupStart: Date,
   now: Date,
-): ScheduleProblem | undefined {
+): ActionableProblem | undefined {
   if ('unknown' in newestBackupLookup)
     return {
-      what: `the age of the newest good backup is unknown (${newestBackupLookup.unknown})`,
-      next: suggest`find out why the store does not answer:  dcosctl backup list`,
+      message: `the age of the newest good backup is unknown (${newestBackupLookup.unknown})`,
+      suggestion: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
   const { good } = newestBackupLookup
   const [lastDueAt, secondLastDueAt] = listDueTimes(scheduleTiming, nowOrBackupStart)
   if (!good)
     return (
       lastDueAt && {
-        what: `${explainNoGoodBackup(newestBackupLookup)}, and one was due ${lastDueAt.toISOString()}`,
-        next: takeBackupSuggestion,
+        message: `${explainNoGoodBackup(newestBackupLookup)}, and one was due ${lastDueAt.toISOString()}`,
+        suggestion: takeBackupSuggestion,
       }
     )
   if (!secondLastDueAt || Date.parse(good.finished) >= secondLastDueAt.getTime()) return undefined
   const newestBackupAgeText = formatAge(good.finished, now)
   const message = `the newest good backup, ${good.backup}, is ${newestBackupAgeText} old, and two were due since`
-  return { what: message, next: takeBackupSuggestion }
+  return { message, suggestion: takeBackupSuggestion }
 }
 
 /**
@@ -107,15 +112,15 @@ export function findMissedScheduledBackup(
   last: LastBackupRecord | undefined,
   timing: ScheduleTiming,
   now: Date,
-): ScheduleProblem | undefined {
+): ActionableProblem | undefined {
   const [lastDueAt] = listDueTimes(timing, now)
   if (!lastDueAt) return undefined
   const wasAtWorkSince = last && (!last.ended || Date.parse(last.ended.at) >= lastDueAt.getTime())
   if (wasAtWorkSince) return undefined
   const journalArgs = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
-    what: `the backup that was due ${lastDueAt.toISOString()} did not start`,
-    next: suggest`if this host was on, see why:  sudo journalctl ${journalArgs}`,
+    message: `the backup that was due ${lastDueAt.toISOString()} did not start`,
+    suggestion: suggest`if this host was on, see why:  sudo journalctl ${journalArgs}`,
   }
 }
 

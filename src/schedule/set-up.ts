@@ -68,7 +68,7 @@ export async function setUpSchedule(
         typedFlags: listTypedFlags(flags),
       })
   if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))
-    show(`Warning: ${noCronDaemon.what}.\nNo backup is taken until you ${noCronDaemon.next}`)
+    show(`Warning: ${noCronDaemon.message}.\nNo backup is taken until you ${noCronDaemon.suggestion}`)
   const schedulePathsText = rendered.files.map(scheduleFile => scheduleFile.path).join(', ')
   const byStatus = {
     planned: `${formatSchedulePreview(rendered)}\n${describeUpkeep(file, undefined)}`,

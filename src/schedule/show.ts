@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { DcosctlError } from '../base/errors.ts'
+import type { ActionableProblem } from '../base/findings.ts'
 import { formatDuration } from '../base/text/durations.ts'
 import { type Suggestion, suggest, uniqueSuggestions } from '../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
@@ -29,7 +30,6 @@ import {
   findLastBackupProblem,
   findMissedScheduledBackup,
   findUpkeepProblems,
-  type ScheduleProblem,
 } from './schedule-health.ts'
 import { findWhyScheduledBackupCannotStart } from './start-failure.ts'
 import { getNextStarts } from './start-times.ts'
@@ -88,7 +88,7 @@ export async function buildScheduleReport(
     // Skip the problems of single stores if none answers, since that is reported above.
     ...storeStates.flatMap(({ problem }) =>
       problem && !('unknown' in lookup)
-        ? { what: problem.message.replace(/\.$/, ''), next: problem.next[0] ?? '' }
+        ? { message: problem.message.replace(/\.$/, ''), suggestion: problem.suggestions[0] ?? '' }
         : [],
     ),
   ].filter(problem => problem !== undefined)
@@ -109,8 +109,8 @@ export async function buildScheduleReport(
     lastIs: lastBackup?.state.kind ?? null,
     upkeep,
     newest: lookup,
-    problems: problems.map(({ what }) => what),
-    next: uniqueSuggestions(problems.map(({ next }) => next)),
+    problems: problems.map(({ message }) => message),
+    next: uniqueSuggestions(problems.map(({ suggestion }) => suggestion)),
   }
 }
 
@@ -120,29 +120,34 @@ function describeInstalledUpkeep(clusterFile: ClusterFile, schedule: InstalledSc
   return describeUpkeep(clusterFile, upkeep.unprunedStores).replaceAll(/\s+/g, ' ')
 }
 
-function nothingScheduled(clusterName: string, otherSchedule: InstalledSchedule | undefined): ScheduleProblem {
-  const what = `nothing is scheduled for ${clusterName} on ${hostname()}`
+function nothingScheduled(clusterName: string, otherSchedule: InstalledSchedule | undefined): ActionableProblem {
+  const message = `nothing is scheduled for ${clusterName} on ${hostname()}`
   return otherSchedule
-    ? { what: `${what}: ${describeOtherSchedule(otherSchedule)}`, next: renameClusterSuggestion }
-    : { what, next: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'` }
+    ? { message: `${message}: ${describeOtherSchedule(otherSchedule)}`, suggestion: renameClusterSuggestion }
+    : { message, suggestion: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'` }
 }
 
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
-async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
+async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ActionableProblem[]> {
   const metadata = getScheduleMetadata(schedule)
   const reinstallStep = suggest`install it again:  sudo dcosctl backup schedule --cron ${metadata?.cron ?? '0 4 * * *'}`
-  const problems: ScheduleProblem[] = schedule.files.flatMap(({ path, seen: fileState }) => {
-    if (fileState.kind === 'absent') return [{ what: `${path} is missing`, next: reinstallStep }]
-    if (fileState.kind === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallStep }]
-    return fileState.kind === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallStep }] : []
+  const problems: ActionableProblem[] = schedule.files.flatMap(({ path, seen: fileState }) => {
+    if (fileState.kind === 'absent') return [{ message: `${path} is missing`, suggestion: reinstallStep }]
+    if (fileState.kind === 'edited') return [{ message: `${path} was edited by hand`, suggestion: reinstallStep }]
+    return fileState.kind === 'foreign'
+      ? [{ message: `${path} was not written by dcosctl`, suggestion: reinstallStep }]
+      : []
   })
   if (!metadata) return problems
   const missingPaths = [metadata.launcher, metadata.config].filter(path => !existsSync(path))
-  for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallStep })
+  for (const path of missingPaths) problems.push({ message: `${path} no longer exists`, suggestion: reinstallStep })
   if (schedule.system === 'cron' && !(await isCronDaemonRunning())) problems.push(noCronDaemon)
   const unit = `${getScheduleUnitName(metadata.cluster)}.timer`
   if (schedule.system === 'systemd' && !(await isUnitActive(unit)))
-    problems.push({ what: `${unit} is not active`, next: suggest`start it:  sudo systemctl enable --now ${unit}` })
+    problems.push({
+      message: `${unit} is not active`,
+      suggestion: suggest`start it:  sudo systemctl enable --now ${unit}`,
+    })
   const startProblem = missingPaths.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(schedule, metadata)
   return startProblem ? [...problems, startProblem] : problems
 }
@@ -151,7 +156,7 @@ async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly 
 export async function findScheduleProblems(
   schedule: InstalledSchedule,
   now: Date,
-): Promise<readonly ScheduleProblem[]> {
+): Promise<readonly ActionableProblem[]> {
   const [setupProblems, results] = await Promise.all([findSetupProblems(schedule), readScheduleResults(schedule, now)])
   const facts = getScheduleMetadata(schedule)
   if (!facts || !results) return setupProblems

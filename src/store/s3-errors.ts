@@ -1,6 +1,7 @@
 // Explains errors of S3 servers and of the network.
 
 import { OperationError } from '../base/errors.ts'
+import type { Problem } from '../base/findings.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest, toFlags } from '../base/text/suggestion.ts'
 import { OutboundConnectionError } from '../clients/http/outbound.ts'
 import { StsError } from './s3-login-services.ts'
@@ -33,30 +34,35 @@ const setting = ({ configKey = 'store' }: S3ErrorContext, name: string): string 
 export function s3Error(context: S3ErrorContext, failedOp: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const sdkError = error instanceof StsError ? error.cause : error
-  const { name, status, message } = getS3ErrorInfo(sdkError)
+  const { name, status, message: sdkMessage } = getS3ErrorInfo(sdkError)
 
   // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
   const isUnparsedAnswer = sdkError === error && status === 200 && name === 'Error'
   if (error instanceof NotS3Error || isUnparsedAnswer) return notS3StoreError(context, failedOp)
 
   const plain = explainError(context, error, name, status)
-  const { trouble, why, suggestion } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
+  const { trouble, message, suggestion } = lacksErrorOfService(sdkError) ? mentionProxy(context, plain) : plain
 
   const shownName = sdkError instanceof OutboundConnectionError ? '' : name
-  const details = [status, shownName, message].filter(Boolean).join(' ')
-  return new StoreError(trouble, context.where, `${failedOp}: ${why ?? 'the server refused'} (${details})`, {
-    ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
+  const details = [status, shownName, sdkMessage].filter(Boolean).join(' ')
+  return new StoreError(trouble, context.where, `${failedOp}: ${message ?? 'the server refused'} (${details})`, {
+    ...(sdkMessage === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(suggestion === undefined ? {} : { suggestion }),
   })
 }
 
 function notS3StoreError(context: S3ErrorContext, failedOp: string): StoreError {
-  const { trouble, why, suggestion } = mentionProxy(context, {
+  const { trouble, message, suggestion } = mentionProxy(context, {
     trouble: 'no-such-place',
-    why: 'the server answers, but not as S3 does',
+    message: 'the server answers, but not as S3 does',
     suggestion: `correct ${setting(context, 'endpoint')}: it may lead to a console, or to a proxy's login page`,
   })
-  return new StoreError(trouble, context.where, `${failedOp}: ${why}`, suggestion === undefined ? {} : { suggestion })
+  return new StoreError(
+    trouble,
+    context.where,
+    `${failedOp}: ${message}`,
+    suggestion === undefined ? {} : { suggestion },
+  )
 }
 
 /** The first explanation that fits wins, so the more specific ones come first. */
@@ -109,10 +115,9 @@ const networkErrors = new Set([
   'NetworkingError',
 ])
 
-interface Explained {
+/** The message is missing if nothing more is known than that the server refused. */
+interface Explained extends Partial<Problem> {
   readonly trouble: StoreError['kind']
-  readonly why?: string
-  readonly suggestion?: Suggestion
 }
 
 const setClock = suggest`see why, then set it:  timedatectl`
@@ -138,7 +143,7 @@ function suggestRetrieval({ bucket, key = '', endpoint, region, awsProfile }: S3
 function explainClass(context: S3ErrorContext, errorName: string): Explained | undefined {
   const { storageClass: configuredClass } = context
   if (errorName === 'InvalidObjectState')
-    return { trouble: 'archived', why: 'it is archived', suggestion: suggestRetrieval(context) }
+    return { trouble: 'archived', message: 'it is archived', suggestion: suggestRetrieval(context) }
   // Ceph reports an unknown storage class only as InvalidArgument.
   if (configuredClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(errorName)) return undefined
   const suggestion = `if the server has no class ${configuredClass}, correct storageClass in the cluster file`
@@ -149,7 +154,7 @@ function explainNoRoute(error: unknown, serverLabel = 'it'): Explained | undefin
   if (!(error instanceof OutboundConnectionError)) return undefined
   const suggestion =
     error.loginRemedy ?? 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server'
-  return { trouble: 'unreachable', why: `no way leads to ${serverLabel}`, suggestion }
+  return { trouble: 'unreachable', message: `no way leads to ${serverLabel}`, suggestion }
 }
 
 function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }: StsError): Explained {
@@ -157,12 +162,12 @@ function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }:
   const sts = serverUrl ? `STS at ${serverUrl}` : 'STS'
   const correctName = 'correct the endpoint of STS in ~/.aws/config'
   const explainAnswer = (httpStatus: number): Explained => {
-    if (httpStatus >= 500) return { trouble: 'busy', why: `${sts} keeps failing`, suggestion: 'try again later' }
+    if (httpStatus >= 500) return { trouble: 'busy', message: `${sts} keeps failing`, suggestion: 'try again later' }
     if (![400, 401, 403].includes(httpStatus))
-      return { trouble: 'other', why: `${sts} does not answer as STS does`, suggestion: correctName }
+      return { trouble: 'other', message: `${sts} does not answer as STS does`, suggestion: correctName }
     const roleSource = process.env.AWS_ROLE_ARN && !context.awsProfile ? 'AWS_ROLE_ARN' : 'role_arn in ~/.aws/config'
     const suggestion = `check the role (${roleSource}), its trust policy, and the key or token that asks for it`
-    return { trouble: 'denied', why: `${sts} refused`, suggestion }
+    return { trouble: 'denied', message: `${sts} refused`, suggestion }
   }
 
   const explained =
@@ -170,7 +175,7 @@ function explainSts(context: S3ErrorContext, { roleArn, serverUrl = '', cause }:
     (status === undefined ? explainNetwork(name, sts, serverUrl, correctName) : explainAnswer(status))
   return {
     ...explained,
-    why: `STS gave no credentials for the role ${roleArn}${explained.why ? `: ${explained.why}` : ''}`,
+    message: `STS gave no credentials for the role ${roleArn}${explained.message ? `: ${explained.message}` : ''}`,
   }
 }
 
@@ -185,13 +190,13 @@ function explainHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): 
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
     return {
       trouble: 'unreachable',
-      why: `this host can't resolve the name ${bucketHostName}`,
+      message: `this host can't resolve the name ${bucketHostName}`,
       suggestion: pathStyleFix,
     }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
   return {
     trouble: 'unreachable',
-    why: `the server's certificate is not for ${bucketHostName}`,
+    message: `the server's certificate is not for ${bucketHostName}`,
     suggestion: pathStyleFix,
   }
 }
@@ -205,11 +210,11 @@ function lacksErrorOfService(error: unknown): boolean {
 
 function mentionProxy({ proxy }: S3ErrorContext, explainedError: Explained): Explained {
   if (!proxy) return explainedError
-  const { trouble: errorKind, why = 'the server refused', suggestion } = explainedError
+  const { trouble: errorKind, message = 'the server refused', suggestion } = explainedError
   const proxyFix = `have the proxy allow ${proxy.targetHost}, or add that to NO_PROXY`
   return {
     trouble: errorKind,
-    why: `${why}, when asked through the proxy ${proxy.proxyAddress}`,
+    message: `${message}, when asked through the proxy ${proxy.proxyAddress}`,
     suggestion:
       suggestion === undefined ? proxyFix : prefixSuggestion(`${proxyFix}; if it is not the cause, `, suggestion),
   }
@@ -228,9 +233,10 @@ function explainMissing(context: S3ErrorContext, name: string, status: number | 
   const { bucket } = context
   if (name === 'NoSuchBucket') {
     const createBucketSuggestion = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
-    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, suggestion: createBucketSuggestion }
+    return { trouble: 'no-such-place', message: `there is no bucket ${bucket}`, suggestion: createBucketSuggestion }
   }
-  if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
+  if (name === 'NoSuchKey' || name === 'NotFound' || status === 404)
+    return { trouble: 'not-found', message: 'not there' }
   return undefined
 }
 
@@ -247,28 +253,28 @@ function explainLogin(context: S3ErrorContext, name: string): Explained | undefi
       "if you use a credential_process, give it its whole path, because cron's PATH is short. Otherwise "
     return {
       trouble: 'denied',
-      why: 'no credentials were found',
+      message: 'no credentials were found',
       suggestion: prefixSuggestion(wholePath, credentialsSuggestion),
     }
   }
   if (name === 'InvalidAccessKeyId')
     return {
       trouble: 'denied',
-      why: `the server refuses the login ${withKeyPhrase}`,
+      message: `the server refuses the login ${withKeyPhrase}`,
       suggestion: credentialsSuggestion,
     }
   if (name === 'SignatureDoesNotMatch')
     return {
       trouble: 'denied',
-      why: `the secret is not the right one ${withKeyPhrase}`,
+      message: `the secret is not the right one ${withKeyPhrase}`,
       suggestion: credentialsSuggestion,
     }
   if (name === 'RequestTimeTooSkewed') {
-    return { trouble: 'denied', why: "this host's clock is wrong", suggestion: setClock }
+    return { trouble: 'denied', message: "this host's clock is wrong", suggestion: setClock }
   }
   if (name === 'ExpiredToken') {
     const renewSessionHint = `get new credentials: ${process.env.AWS_SESSION_TOKEN ? 'AWS_SESSION_TOKEN' : 'renew them in ~/.aws'}, or aws sso login`
-    return { trouble: 'denied', why: `the session has expired ${withKeyPhrase}`, suggestion: renewSessionHint }
+    return { trouble: 'denied', message: `the session has expired ${withKeyPhrase}`, suggestion: renewSessionHint }
   }
   return undefined
 }
@@ -276,11 +282,11 @@ function explainLogin(context: S3ErrorContext, name: string): Explained | undefi
 /** Explains why a working server has refused this request. */
 function explainRefusal(context: S3ErrorContext, name: string, status: number | undefined): Explained | undefined {
   const { bucket } = context
-  if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
+  if (name === 'PreconditionFailed') return { trouble: 'other', message: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
     return {
       trouble: 'no-such-place',
-      why: `bucket ${bucket} lives in another region`,
+      message: `bucket ${bucket} lives in another region`,
       suggestion: `correct ${setting(context, 'region')}`,
     }
   }
@@ -288,7 +294,7 @@ function explainRefusal(context: S3ErrorContext, name: string, status: number | 
     const permissionsSuggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold. For another key, set ${setting(context, 'profile')}. If a policy demands a certain KMS key, set ${setting(context, 'serverSide.kmsKey')}`
     return {
       trouble: 'denied',
-      why: `not allowed in bucket ${bucket} ${describeKey(context)}`,
+      message: `not allowed in bucket ${bucket} ${describeKey(context)}`,
       suggestion: permissionsSuggestion,
     }
   }
@@ -298,16 +304,16 @@ function explainRefusal(context: S3ErrorContext, name: string, status: number | 
 /** Explains every other answer of the server. Returns undefined only if there was none. */
 function explainServerTrouble(name: string, status: number | undefined): Explained | undefined {
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
-    return { trouble: 'no-space', why: 'no room left', suggestion: 'raise the quota or remove old backups' }
+    return { trouble: 'no-space', message: 'no room left', suggestion: 'raise the quota or remove old backups' }
   }
   if (status === undefined) return undefined
 
   if (status === 429 || status === 503)
-    return { trouble: 'busy', why: 'the server keeps asking to slow down', suggestion: 'try again later' }
+    return { trouble: 'busy', message: 'the server keeps asking to slow down', suggestion: 'try again later' }
   if (status === 411 || status === 501)
-    return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
+    return { trouble: 'unsupported', message: 'this server lacks a feature that dcosctl needs' }
   if (status >= 500)
-    return { trouble: 'other', why: 'the server keeps failing', suggestion: "look at the server's own log" }
+    return { trouble: 'other', message: 'the server keeps failing', suggestion: "look at the server's own log" }
   return { trouble: 'other' }
 }
 
@@ -319,9 +325,9 @@ function explainNoAnswer(context: S3ErrorContext, name: string): Explained {
 
 /** Explains errors that came without a response from the server. */
 function explainNetwork(name: string, serverLabel: string, url: string, correctName: string): Explained {
-  const asUnreachable = (why: string, suggestion: Suggestion): Explained => ({
+  const asUnreachable = (message: string, suggestion: Suggestion): Explained => ({
     trouble: 'unreachable',
-    why,
+    message,
     suggestion,
   })
   const hostname = URL.parse(url)?.hostname ?? url

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { CommandReport } from '../../base/command-report.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
+import type { Problem } from '../../base/findings.ts'
 import { type Suggestion, suggest, toFlags, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import { findAmbiguousPeriod } from '../../cluster/config/retention-period.ts'
@@ -42,15 +43,18 @@ import {
 } from './lost-backups.ts'
 import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
 
-export interface BackupCopyResult {
+interface BackupCopy {
   /** The name of the target store. */
   readonly to: string
   /** The backup's name. Undefined if the target store can't be listed. */
   readonly backup?: string
-  readonly status: 'planned' | 'copied' | 'failed'
-  readonly why?: string
-  readonly suggestion?: Suggestion | undefined
 }
+
+interface FailedCopy extends BackupCopy, Problem {
+  readonly status: 'failed'
+}
+
+export type BackupCopyResult = (BackupCopy & { readonly status: 'planned' | 'copied' }) | FailedCopy
 
 type SourcedResult = BackupCopyResult & { readonly from: string }
 
@@ -73,6 +77,13 @@ export async function copyNewBackup(
     copyResults.push(...targetResults)
   }
   return copyResults
+}
+
+function toCopyResultJson(result: SourcedResult) {
+  if (result.status !== 'failed') return result
+
+  const { message, ...others } = result
+  return { ...others, why: message }
 }
 
 const hasFailed = (results: readonly BackupCopyResult[]): boolean => results.some(({ status }) => status === 'failed')
@@ -126,7 +137,7 @@ export interface BackupCopyFlags {
 export async function copyMissingBackups(
   ctx: ClusterContext,
   flags: BackupCopyFlags,
-): Promise<CommandReport<{ readonly from: string; readonly backups: readonly SourcedResult[] }>> {
+): Promise<CommandReport<{ readonly from: string; readonly backups: readonly ReturnType<typeof toCopyResultJson>[] }>> {
   const { from = mainStoreName, plan, quiet } = flags
   if (listCopyStoreNames(ctx).length === 0)
     throw usageError(
@@ -149,9 +160,9 @@ export async function copyMissingBackups(
     copyResults.some(result => result.to === lossStore && result.backup === lostName && result.status !== 'failed'),
   )
   const reportLines = [
-    ...lossWarnings.flatMap(({ message, next }) => [
+    ...lossWarnings.flatMap(({ message, suggestions }) => [
       ...wrapReportLine(`Warning: ${message}`),
-      ...formatBulletPoints(next),
+      ...formatBulletPoints(suggestions),
     ]),
     ...copyResults.flatMap(({ status, backup: backupName, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backupName} to ${to}.`,
@@ -175,7 +186,11 @@ export async function copyMissingBackups(
         ? undefined
         : unknownSignerError(sourceListing, 'copied')
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, retryHint] })
-  return { text: quiet ? '' : reportLines.join('\n'), json: { from, backups: copyResults }, error }
+  return {
+    text: quiet ? '' : reportLines.join('\n'),
+    json: { from, backups: copyResults.map(toCopyResultJson) },
+    error,
+  }
 }
 
 /** Lists the backups in the named store. @throws StoreError */
@@ -218,7 +233,7 @@ async function copyMissingToStore(
         to,
         backup: backupName,
         status: 'failed',
-        why: `the one that is there is ${targetProblemByBackup.get(backupName)}`,
+        message: `the one that is there is ${targetProblemByBackup.get(backupName)}`,
         suggestion:
           suggestTrustingSigner(
             target.assessed.find(there => isDeepStrictEqual(there.manifest, manifest))?.signed,
@@ -276,7 +291,7 @@ async function copySequentially(
 export const toFailedCopyResult = (toStore: string, error: unknown, fallbackRemedy?: Suggestion): BackupCopyResult => ({
   to: toStore,
   status: 'failed',
-  why: errorMessage(error),
+  message: errorMessage(error),
   suggestion: findErrorSuggestion(error) ?? fallbackRemedy,
 })
 
@@ -284,10 +299,11 @@ export function describeFailedCopies(copyResults: readonly BackupCopyResult[]): 
   readonly what: readonly string[]
   readonly next: readonly Suggestion[]
 } {
-  const failedCopies = copyResults.filter(({ status }) => status === 'failed')
+  const failedCopies = copyResults.filter(result => result.status === 'failed')
   return {
     what: failedCopies.map(
-      ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
+      ({ backup, to, message }) =>
+        `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${message}.`,
     ),
     next: uniqueSuggestions(failedCopies.flatMap(({ suggestion }) => suggestion ?? [])),
   }

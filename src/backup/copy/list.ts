@@ -62,7 +62,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     }),
   )
   const undeleteHint = backups.assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const undeleteHintLines = undeleteHint ? [undeleteHint.message, ...formatBulletPoints([undeleteHint.next])] : []
+  const undeleteHintLines = undeleteHint ? [undeleteHint.message, ...formatBulletPoints([undeleteHint.suggestion])] : []
   const reportText = [
     ...(await whileSuggestingStore(toStoreFlag(only), () => [
       formatBackupTable(backups, now),

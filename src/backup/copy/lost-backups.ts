@@ -1,7 +1,8 @@
 // Detects that a store has lost the newest backup that this host wrote, for example because a share is not mounted.
 
 import { errorMessage } from '../../base/errors.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { ActionHandler, BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import {
   getContextForStore,
@@ -105,11 +106,6 @@ export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<vo
     }))
 }
 
-export interface StoreProblem {
-  readonly message: string
-  readonly next: readonly Suggestion[]
-}
-
 /**
  * Describes a lost backup and suggests what to do.
  * @param isRefillingStore if true, only the suggestions about the cause are included
@@ -118,7 +114,7 @@ export async function describeLostBackup(
   ctx: BackupStoreContext,
   { backup: backupName, isHiddenByMount }: LostBackup,
   isRefillingStore = false,
-): Promise<StoreProblem> {
+): Promise<ProblemWithSuggestions> {
   const store = await ctx.store()
   const storeName = getStoreName(ctx)
   const storeLabel = listCopyStoreNames(ctx).length > 0 ? `store ${storeName} (${store.where})` : store.where
@@ -126,7 +122,7 @@ export async function describeLostBackup(
   if (isHiddenByMount)
     return {
       message: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
-      next: [suggest`take a new backup:  dcosctl backup`],
+      suggestions: [suggest`take a new backup:  dcosctl backup`],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
   const undelete = await findVersionedBucketUndeleteHint(store)
@@ -144,9 +140,9 @@ export async function describeLostBackup(
     message: [lossSentence, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.message] : [])].join(
       ' ',
     ),
-    next: [
+    suggestions: [
       ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
-      ...(undelete ? [undelete.next] : []),
+      ...(undelete ? [undelete.suggestion] : []),
       ...(isRefillingStore ? [] : repairSuggestions),
     ],
   }
@@ -172,7 +168,7 @@ export async function describeLostBackupOfEachStore(
   ctx: BackupStoreContext,
   lostBackups: readonly FoundLoss[],
   checkIsRefilling: (lostBackup: FoundLoss) => boolean = () => false,
-): Promise<readonly StoreProblem[]> {
+): Promise<readonly ProblemWithSuggestions[]> {
   const descriptionPromises = lostBackups.map(loss =>
     withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, checkIsRefilling(loss))).catch(
       () => [],
@@ -184,4 +180,5 @@ export async function describeLostBackupOfEachStore(
 export const findAndDescribeLostBackups = async (
   ctx: BackupStoreContext,
   stores?: readonly string[],
-): Promise<readonly StoreProblem[]> => describeLostBackupOfEachStore(ctx, await findLostBackupOfEachStore(ctx, stores))
+): Promise<readonly ProblemWithSuggestions[]> =>
+  describeLostBackupOfEachStore(ctx, await findLostBackupOfEachStore(ctx, stores))

@@ -1,6 +1,7 @@
 // Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
@@ -10,16 +11,15 @@ import type { AssessedBackup } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
-import { describeLostBackup, findLostBackup, type StoreProblem } from './lost-backups.ts'
+import { describeLostBackup, findLostBackup } from './lost-backups.ts'
 
-/** The state of one store, in the form that `status --json` prints. */
 export interface StoreHealthStatus {
   readonly name: string
   /** The store's newest good backup. Undefined if the store can't be read. */
   readonly newest?: { readonly backup: string; readonly finished: string } | null
   /** True if this store is not the main one, and the backup name `latest` resolves to this store's newest backup. */
   readonly hasLatest?: true
-  readonly problem: (StoreProblem & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
+  readonly problem: (ProblemWithSuggestions & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
 }
 
 export interface StoresOverview {
@@ -37,7 +37,7 @@ export interface StoresOverview {
 type StoreContents = NewestGoodBackupResult & {
   readonly name: string
   readonly location: string
-  readonly loss: StoreProblem | undefined
+  readonly loss: ProblemWithSuggestions | undefined
 }
 type StoreProbe = StoreContents | { readonly name: string; readonly error: unknown }
 
@@ -81,12 +81,16 @@ const isNewer = (candidateBackup: AssessedBackup | undefined, otherBackup: Asses
 async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = probe
   if ('error' in probe) {
-    const next = [
+    const suggestions = [
       findErrorSuggestion(probe.error) ?? suggestInStore(name, suggest`see what to do:  dcosctl backup list`),
     ]
     return {
       name,
-      problem: { kind: 'unreachable', message: `Store ${name} can't be read: ${errorMessage(probe.error)}.`, next },
+      problem: {
+        kind: 'unreachable',
+        message: `Store ${name} can't be read: ${errorMessage(probe.error)}.`,
+        suggestions,
+      },
     }
   }
   const newest = probe.newest ? { backup: probe.newest.backup, finished: probe.newest.finished } : null
@@ -98,5 +102,9 @@ async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: St
   )
     return { name, newest, problem: null }
   const message = `Store ${name} lacks a good copy of the newest backup, ${missingBackupName}, which is in ${best.name}.`
-  return { name, newest, problem: { kind: 'behind', message, next: [suggest`fill the gap:  dcosctl backup copy`] } }
+  return {
+    name,
+    newest,
+    problem: { kind: 'behind', message, suggestions: [suggest`fill the gap:  dcosctl backup copy`] },
+  }
 }

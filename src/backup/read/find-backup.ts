@@ -1,12 +1,13 @@
 // Finds the backup that a command is about: the named one, or the newest.
 
 import { DcosctlError } from '../../base/errors.ts'
+import type { ActionableProblem } from '../../base/findings.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/store/newest-backup.ts'
 import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from '../../store/catalog.ts'
-import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
 import { emptyTreeText, isBackupOfEmptyTree, isBackupWithZnodes } from '../../store/restorable.ts'
@@ -51,12 +52,12 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: 
 export const noBackupError = (
   store: Store,
   cluster: ClusterNameAndId,
-  undeleteHint?: VersionedBucketUndeleteHint,
+  undeleteHint?: ActionableProblem,
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster.name} in ${store.where}.${undeleteHint ? ` ${undeleteHint.message}` : ''}`,
     state: 'Nothing was changed.',
-    next: [...(undeleteHint ? [undeleteHint.next] : []), suggest`take a backup:  dcosctl backup`],
+    next: [...(undeleteHint ? [undeleteHint.suggestion] : []), suggest`take a backup:  dcosctl backup`],
   })
 
 /**
@@ -89,9 +90,9 @@ export async function loadAssessedBackup(ctx: BackupStoreContext, name: string |
   throw unusableBackupError(await ctx.store(), `${resolvedBackupName}: the store does not list its manifest.`)
 }
 
-const unusableBackupError = (store: Store, message: string, undeleteHint?: VersionedBucketUndeleteHint): DcosctlError =>
+const unusableBackupError = (store: Store, message: string, undeleteHint?: ActionableProblem): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: undeleteHint ? `${message} ${undeleteHint.message}` : message,
     state: `Nothing was changed in ${store.where}.`,
-    next: [suggest`see all backups:  dcosctl backup list`, ...(undeleteHint ? [undeleteHint.next] : [])],
+    next: [suggest`see all backups:  dcosctl backup list`, ...(undeleteHint ? [undeleteHint.suggestion] : [])],
   })

@@ -1,7 +1,8 @@
 // Finds the losses that `check`, `status` and plans report: in the cluster, and in its newest backups.
 
 import { OperationError } from '../../base/errors.ts'
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { type LiveSize, measureLivePart } from '../../cluster/discovery/live-sizes.ts'
@@ -26,14 +27,9 @@ const owners = { znodes: 'ZooKeeper', apps: 'Marathon', jobs: 'Metronome' } as c
 
 const backUpAgain = suggest`or, if the data is back:  dcosctl backup`
 
-export interface DescribedLoss {
-  readonly message: string
-  readonly next: readonly Suggestion[]
-}
-
 export interface LiveComparison {
   readonly size: LiveSize
-  readonly cause: DescribedLoss | undefined
+  readonly cause: ProblemWithSuggestions | undefined
 }
 
 /**
@@ -52,7 +48,7 @@ export async function compareWithNormal(
   return { size, cause: loss && describeLiveLoss(ctx.file, loss, size) }
 }
 
-function describeLiveLoss(cluster: HasClusterKind, loss: SharpLoss, size: LiveSize): DescribedLoss {
+function describeLiveLoss(cluster: HasClusterKind, loss: SharpLoss, size: LiveSize): ProblemWithSuggestions {
   const hasStartedAgain = hasLowerZxid(size, loss.normal)
   const zxidText = hasStartedAgain
     ? `. Its zxid is lower too (${size.zxid}, was ${loss.normal.zxid}): it may have come back empty`
@@ -60,7 +56,7 @@ function describeLiveLoss(cluster: HasClusterKind, loss: SharpLoss, size: LiveSi
   const bound = size.atLeast < size.atMost && !loss.isReplaced && !loss.units?.[0]?.lacks ? 'at most ' : ''
   return {
     message: `${owners[loss.part]} has ${bound}${formatLoss(loss)}${zxidText}`,
-    next: suggestAboutLosses(cluster, [loss], { hasStartedAgain }),
+    suggestions: suggestAboutLosses(cluster, [loss], { hasStartedAgain }),
   }
 }
 
@@ -68,7 +64,7 @@ function describeLiveLoss(cluster: HasClusterKind, loss: SharpLoss, size: LiveSi
 export async function findLiveLosses(
   ctx: ClusterContext,
   normal: NormalSizes | undefined,
-): Promise<{ readonly [P in CountedPart]: DescribedLoss | undefined }> {
+): Promise<{ readonly [P in CountedPart]: ProblemWithSuggestions | undefined }> {
   const find = async (part: CountedPart) =>
     normal && (await compareWithNormal(ctx, part, normal).catch(() => undefined))?.cause
   const [znodes, apps, jobs] = await Promise.all([find('znodes'), find('apps'), find('jobs')])
@@ -78,21 +74,27 @@ export async function findLiveLosses(
 export function describeSuspectBackups(
   cluster: HasClusterKind,
   openLosses: NormalSizes['openLosses'],
-): DescribedLoss | undefined {
+): ProblemWithSuggestions | undefined {
   if (openLosses.length === 0) return undefined
   const sentences = [...Map.groupBy(openLosses, ({ backup }) => backup)].map(
     ([backup, losses]) => `Backup ${backup} is suspect: it ${describeLosses(losses)}`,
   )
   return {
     message: sentences.join('. '),
-    next: [...suggestAboutLosses(cluster, openLosses), backUpAgain],
+    suggestions: [...suggestAboutLosses(cluster, openLosses), backUpAgain],
   }
 }
 
-export function describeDoubtfulBackup(cluster: HasClusterKind, { doubts }: NormalSizes): DescribedLoss | undefined {
+export function describeDoubtfulBackup(
+  cluster: HasClusterKind,
+  { doubts }: NormalSizes,
+): ProblemWithSuggestions | undefined {
   const [first] = doubts
   if (!first) return undefined
-  return { message: formatDoubtful(first.foundIn, doubts), next: [...suggestAboutDoubts(cluster, doubts), backUpAgain] }
+  return {
+    message: formatDoubtful(first.foundIn, doubts),
+    suggestions: [...suggestAboutDoubts(cluster, doubts), backUpAgain],
+  }
 }
 
 /** A silent store or server must not hold up the cure of an outage. */
@@ -102,7 +104,7 @@ const inTime = <T>(answer: Promise<T>): Promise<T | undefined> =>
   withTimeLimit(timeoutMs, answer, () => new OperationError('no answer')).catch(() => undefined)
 
 /** Returns a loss of the cluster or of its newest backups, or `unknown` if the backups can't be read. */
-export async function findOpenLoss(ctx: ClusterContext): Promise<DescribedLoss | 'unknown' | undefined> {
+export async function findOpenLoss(ctx: ClusterContext): Promise<ProblemWithSuggestions | 'unknown' | undefined> {
   if (ctx.file.store === undefined) return undefined
 
   const normalSizes = await inTime(findNormalSizesInStores(ctx))

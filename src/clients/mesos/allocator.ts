@@ -1,6 +1,8 @@
 // Works out why Mesos' allocator offers a role too little, although the agents have room (apache/mesos
 // master/allocator/mesos/hierarchical.cpp).
+
 import { z } from 'zod'
+import type { Problem } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 import type { MesosAgentSummary, StateSummary } from './cluster-summary.ts'
@@ -47,9 +49,8 @@ export async function fetchRoles(leader: HttpService): Promise<readonly RoleWith
 export const fetchSubscribedRoles = async (leader: HttpService): Promise<ReadonlySet<string>> =>
   new Set((await fetchRoles(leader)).flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
 
-export interface OfferObstacle {
+export interface OfferObstacle extends Problem {
   readonly kind: 'quota' | 'guarantee' | 'held'
-  readonly reason: string
   readonly suggestion: string
 }
 
@@ -111,7 +112,7 @@ export function findOfferObstacle(
     if (aboveGuarantees < amount && !own.some(role => getUnmet(role) >= amount))
       return {
         kind: 'guarantee',
-        reason: `Mesos keeps ${describeShare(aboveGuarantees)} back for the quota that is guaranteed to the role ${formatTakers(guarantees)}`,
+        message: `Mesos keeps ${describeShare(aboveGuarantees)} back for the quota that is guaranteed to the role ${formatTakers(guarantees)}`,
         suggestion: `lower the guarantee of the role ${formatTakers(guarantees)} in Mesos, or add agents`,
       }
 
@@ -123,7 +124,7 @@ export function findOfferObstacle(
     if (unoffered < amount)
       return {
         kind: 'held',
-        reason: `the framework ${formatTakers(holders)} holds ${describeShare(unoffered)} as offers, and does not answer them`,
+        message: `the framework ${formatTakers(holders)} holds ${describeShare(unoffered)} as offers, and does not answer them`,
         suggestion: `restart or stop the scheduler of ${formatTakers(holders)}, which gives its offers back`,
       }
   }
@@ -155,7 +156,7 @@ function findReachedLimit(ownRoles: readonly RoleWithQuota[], needs: readonly Ne
       if (most === undefined || round(used + amount) <= most) continue
       return {
         kind: 'quota',
-        reason: `the role ${role} uses ${used} ${units[name]} of its quota of ${most}, and an instance needs ${amount}`,
+        message: `the role ${role} uses ${used} ${units[name]} of its quota of ${most}, and an instance needs ${amount}`,
         suggestion: `raise the quota of the role ${role} in Mesos, or scale down its other apps`,
       }
     }

@@ -1,5 +1,6 @@
 // Explains why a server has refused a login, and names a way that works.
 
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import { prefixSuggestion, type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import { explainRefusedCertificate, hasExpired, renewCertificateAdvice } from './certificates.ts'
 import { LoginRefusedError } from './errors.ts'
@@ -7,28 +8,27 @@ import { getSshKeyType } from './known-hosts.ts'
 import type { LoginRecord } from './login.ts'
 import { buildSshTestCommand, describeStateBeforeLogin, describeTarget, type SshTarget } from './target.ts'
 
-interface Explanation {
-  /** Follows the server's name. */
-  readonly reason: string
-  readonly next: readonly Suggestion[]
-}
-
 /** @param hasHungUp true if the server ended the login because of too many refused keys */
 export function loginRefusedError(target: SshTarget, loginRecord: LoginRecord, hasHungUp = false): LoginRefusedError {
-  const { reason, next } = explainOtherMethod(target, loginRecord) ?? explainRefusedKeys(target, loginRecord, hasHungUp)
+  // The message continues a sentence that begins with the server's name.
+  const { message, suggestions } =
+    explainOtherMethod(target, loginRecord) ?? explainRefusedKeys(target, loginRecord, hasHungUp)
   return new LoginRefusedError(target.name, {
-    what: `${describeTarget(target)} ${reason}`,
+    what: `${describeTarget(target)} ${message}`,
     state: describeStateBeforeLogin(target, 'login'),
-    next,
+    next: suggestions,
   })
 }
 
-function explainOtherMethod(target: SshTarget, { isKeyAccepted, nextMethods }: LoginRecord): Explanation | undefined {
+function explainOtherMethod(
+  target: SshTarget,
+  { isKeyAccepted, nextMethods }: LoginRecord,
+): ProblemWithSuggestions | undefined {
   const { name: nodeName, user } = target
   if (nextMethods.includes('publickey')) {
     if (!isKeyAccepted) return undefined
     const secondKeySuggestions = ['name both keys in ssh.identities, or load them into the agent']
-    return { reason: `accepts your key for ${user}, but also wants a second key`, next: secondKeySuggestions }
+    return { message: `accepts your key for ${user}, but also wants a second key`, suggestions: secondKeySuggestions }
   }
   // The names come from the server, and the message goes into the debug log.
   const wantedAuthMethodsText =
@@ -39,15 +39,19 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, nextMethods }: L
   const keyVerdictPhrase = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
   const enablePubkeyHintPrefix = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
   return {
-    reason: `${keyVerdictPhrase} wants ${wantedAuthMethodsText}, which dcosctl can't give`,
-    next: [
+    message: `${keyVerdictPhrase} wants ${wantedAuthMethodsText}, which dcosctl can't give`,
+    suggestions: [
       `have a key alone allowed for one user on ${nodeName}: ${enablePubkeyHintPrefix}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
       ...suggestSharedSsh(target),
     ],
   }
 }
 
-function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasServerHungUp: boolean): Explanation {
+function explainRefusedKeys(
+  target: SshTarget,
+  loginRecord: LoginRecord,
+  hasServerHungUp: boolean,
+): ProblemWithSuggestions {
   const { name, user, certificates } = target
   const offered = [...loginRecord.offeredCertificates]
   const notOffered = certificates.filter(({ base64 }) => !offered.some(other => other.base64 === base64))
@@ -64,15 +68,15 @@ function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasServ
   )
   if (hasServerHungUp)
     return {
-      reason: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${attemptsText}`,
-      next: [prefixSuggestion('offer the right key first: ', sshTestHint), ...new Set(certificateHints)],
+      message: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${attemptsText}`,
+      suggestions: [prefixSuggestion('offer the right key first: ', sshTestHint), ...new Set(certificateHints)],
     }
   // Adding the bare key to authorized_keys would bypass the site's certificate authority.
   const keySuggestions =
     offered.length + certificates.length > 0 ? [...new Set(certificateHints)] : suggestAuthorizedKey(target)
   return {
-    reason: `accepts none of your keys for ${user}: ${attemptsText || 'there was no key to offer'}`,
-    next: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', sshTestHint) : sshTestHint],
+    message: `accepts none of your keys for ${user}: ${attemptsText || 'there was no key to offer'}`,
+    suggestions: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', sshTestHint) : sshTestHint],
   }
 }
 

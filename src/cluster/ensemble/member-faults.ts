@@ -1,13 +1,12 @@
 // Says what is wrong with a known machine whose settings no longer make it a member: it lacks its peers, or its id.
 
-import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
+import type { ActionableProblem } from '../../base/findings.ts'
+import { suggest } from '../../base/text/suggestion.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import type { ZookeeperSetup } from './installation.ts'
 
-export interface MemberFault {
+export interface MemberFault extends ActionableProblem {
   readonly kind: 'no-peers' | 'myid'
-  readonly reason: string
-  readonly suggestion: Suggestion
 }
 
 /** True if the server was started, or will be, with no other member in its list. It then serves a tree of its own. */
@@ -28,11 +27,11 @@ export function findMemberFault(
   if (setup && lacksPeers(setup, members))
     return {
       kind: 'no-peers',
-      reason: describeMissingPeers(setup),
+      message: describeMissingPeers(setup),
       suggestion: suggest`put the server lines back, but don't restart it; see what has changed:  dcosctl node diff ${name}`,
     }
   if (setup?.myidProblem === undefined) return undefined
   const writeText = `write ${id} into ${dataDir}/myid on ${name}, as ${runAs}`
   const suggestion = setup.myid === undefined ? `if its disk is not mounted, mount it; else ${writeText}` : writeText
-  return { kind: 'myid', reason: setup.myidProblem, suggestion }
+  return { kind: 'myid', message: setup.myidProblem, suggestion }
 }

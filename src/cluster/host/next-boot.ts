@@ -15,8 +15,7 @@ export const nextBootScript = withVariables(readScript(import.meta, 'scripts/nex
 
 export interface NextBoot {
   /** Why it would not be back. */
-  readonly problem: string | undefined
-  readonly suggestion: Suggestion | undefined
+  readonly problem: Problem | undefined
   /** What systemd does not know of, although the last boot brought it. */
   readonly warning: string | undefined
 }
@@ -251,9 +250,9 @@ export function judgeNextBoot(lines: KeyValues, moveData: Suggestion, connection
   const join = (some: readonly Problem[]) =>
     [...new Set(some.map(({ message }) => message))].join(', and ') || undefined
   const problems = findings.filter(({ suggestion }) => suggestion)
+  const message = join(problems)
   return {
-    problem: join(problems),
-    suggestion: problems[0]?.suggestion,
+    problem: message === undefined ? undefined : { message, suggestion: problems[0]?.suggestion },
     warning: join(findings.filter(({ suggestion }) => !suggestion)),
   }
 }

@@ -1,17 +1,24 @@
 // Finds out, without writing, whether a service could write to a folder of ZooKeeper or LevelDB.
 // A running server keeps its log open, and so notices nothing until it needs a new file.
 
+import type { Problem } from '../../base/findings.ts'
 import { readScript } from '../../base/shell/script.ts'
 import { type ShellCommand, shell } from '../../base/text/suggestion.ts'
 import type { KeyValues } from '../dcos/key-values.ts'
 
 export const inspectFoldersScript = readScript(import.meta, 'scripts/inspect-folders.sh')
 
-export interface FolderProblem {
+/** What root can run on a node about a problem. It becomes a suggestion where the nodes are known. */
+export interface RootCommand {
+  readonly words: string
+  readonly command: ShellCommand
+}
+
+export interface FolderProblem extends Omit<Problem, 'suggestion'> {
   /** Continues a sentence about the service: `can't write to …`. */
   readonly message: string
-  /** What to do, and the command that root runs for it. A lack of room has none. */
-  readonly suggestion?: readonly [words: string, command: ShellCommand]
+  /** A lack of room has none. */
+  readonly suggestion?: RootCommand
 }
 
 const mebibyte = 1024 * 1024
@@ -39,12 +46,12 @@ export function findFolderProblem(
   if (getValue(`${folderKey} closed`))
     return {
       message: `can't open ${path} as ${user}`,
-      suggestion: ['see what is missing or closed', shell`namei -l ${path}`],
+      suggestion: { words: 'see what is missing or closed', command: shell`namei -l ${path}` },
     }
   if (/^ro(,|$)/.test(getValue(`${folderKey} mount`) ?? ''))
     return {
       message: `can't write to ${path}: it is mounted read-only`,
-      suggestion: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
+      suggestion: { words: 'see the mount, and look for disk errors in dmesg', command: shell`findmnt -T ${path}` },
     }
 
   const [, chattrFlag, fileWithChattrFlag] =
@@ -52,7 +59,7 @@ export function findFolderProblem(
   if (chattrFlag)
     return {
       message: `can't change ${toFullPath(fileWithChattrFlag || '.')}: it is ${chattrFlag === 'i' ? 'immutable' : 'append-only'}`,
-      suggestion: ['remove that attribute', shell`chattr -R -${chattrFlag} ${folderPaths}`],
+      suggestion: { words: 'remove that attribute', command: shell`chattr -R -${chattrFlag} ${folderPaths}` },
     }
 
   const [deniedFileOwner, deniedFile] = getValues(`${folderKey} denied`)[0]?.split(' ') ?? []
@@ -61,8 +68,8 @@ export function findFolderProblem(
       message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
       suggestion:
         deniedFileOwner === user
-          ? ['correct the permissions', shell`chmod -R u+rwX ${folderPaths}`]
-          : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folderPaths}`],
+          ? { words: 'correct the permissions', command: shell`chmod -R u+rwX ${folderPaths}` }
+          : { words: `give it back to ${user}`, command: shell`chown -R ${`${user}:`} ${folderPaths}` },
     }
 
   const [freeBlocks, blockSizeBytes = 0, freeInodes = 0, totalInodes = 0] = toNumbers(getValue(`${folderKey} free`))

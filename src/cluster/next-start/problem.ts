@@ -1,23 +1,17 @@
 // A reason why a service would not start again, and the means that all rules use to find one.
 
+import type { Problem } from '../../base/findings.ts'
 import { withVariables } from '../../base/shell/script.ts'
-import type { ShellCommand } from '../../base/text/suggestion.ts'
 import { readLevelDb } from '../../formats/leveldb/directory.ts'
 import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
-import { findFolderProblem } from '../host/writable-folders.ts'
+import { findFolderProblem, type RootCommand } from '../host/writable-folders.ts'
 import type { HostProbes } from './probes.ts'
 import type { UnitStart } from './units.ts'
 
-export interface StartProblem {
-  readonly message: string
+export interface StartProblem extends Omit<Problem, 'suggestion'> {
   /** What helps. Without it, the operator is shown the unit. */
-  readonly suggestion?:
-    | { readonly fileToEdit: string }
-    | { readonly words: string; readonly command: ShellCommand }
-    | 'free-space'
-    | 'rebuild-log'
-    | undefined
+  readonly suggestion?: { readonly fileToEdit: string } | RootCommand | 'free-space' | 'rebuild-log' | undefined
 }
 
 export type FoundProblems = StartProblem | readonly StartProblem[] | false | undefined
@@ -64,11 +58,7 @@ export async function requireProgram(
 export async function requireWritableFolder(probes: HostProbes, user: string, folder: string): Promise<FoundProblems> {
   const problem = findFolderProblem(parseKeyValues((await probes.ask('inspectFolder', user, folder)) ?? ''), 'folder')
   if (problem === undefined || problem === 'unknown') return undefined
-  const [fixText, command] = problem.suggestion ?? []
-  return {
-    message: `it ${problem.message}`,
-    suggestion: fixText && command ? { words: fixText, command } : 'free-space',
-  }
+  return { message: `it ${problem.message}`, suggestion: problem.suggestion ?? 'free-space' }
 }
 
 /** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is recreated. */

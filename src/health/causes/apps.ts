@@ -7,7 +7,7 @@ import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { shrinkLimit } from '../../store/loss.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import { volumesCauseId } from '../volumes.ts'
-import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
+import { type CauseFoundByRule, type ClusterEvidence, type DiagnosisRule, problemToCause } from './cause.ts'
 import { findSymptoms } from './symptoms.ts'
 
 /** Names even one missing app, until the next backup. */
@@ -48,8 +48,8 @@ const appsLostRule: DiagnosisRule = {
   find(evidence) {
     const [missing] = describeMissingApps(evidence)
     const loss = evidence.losses?.apps
-    if (!missing) return loss ? [loss] : []
-    return [{ ...missing, next: [...missing.next, ...(loss?.next.slice(-1) ?? [])] }]
+    if (!missing) return loss ? [problemToCause(loss)] : []
+    return [{ ...missing, next: [...missing.next, ...(loss?.suggestions.slice(-1) ?? [])] }]
   },
 }
 
@@ -97,7 +97,7 @@ const noOffersRule: DiagnosisRule = {
   find: ({ apps }) =>
     [...Map.groupBy(getQueryValueIfAnswered(apps)?.withoutOffers ?? [], ({ suggestion }) => suggestion)].map(
       ([suggestion, [first, ...others]]) => ({
-        message: `${first?.why}.${others.length > 0 ? ` The same holds up ${formatShortList(others.map(({ appId }) => appId))}.` : ''}`,
+        message: `${first?.message}.${others.length > 0 ? ` The same holds up ${formatShortList(others.map(({ appId }) => appId))}.` : ''}`,
         next: [suggestion],
       }),
     ),
@@ -137,11 +137,11 @@ const servicesUnhealthyRule: DiagnosisRule = {
     const waiting = volumes?.waitingServices.map(normalizeServiceName) ?? []
     return ((services && getQueryValueIfAnswered(services)) ?? [])
       .filter(({ name, state }) => state === 'unhealthy' && !waiting.includes(normalizeServiceName(name)))
-      .map(({ name, message, next }) => {
+      .map(({ name, message, suggestions }) => {
         const held = explainHeldVolumes(volumes, [name])
         return {
           message: `The service ${name} is unhealthy: ${message}.${held.message}`,
-          next: [...held.next, ...next],
+          next: [...held.next, ...suggestions],
         }
       })
   },
@@ -150,16 +150,17 @@ const servicesUnhealthyRule: DiagnosisRule = {
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, suggestion, lastGoodBackup }) => {
-      const backupId = suggestion === undefined ? lastGoodBackup : undefined
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, problem, lastGoodBackup }) => {
+      const backupId = problem?.suggestion === undefined ? lastGoodBackup : undefined
       const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
       const stuckReason =
-        why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
+        problem?.message ??
+        (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
       return {
         message: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${stuckReason ? `: ${stuckReason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
         next: [
           ...(backupId ? [suggest`see what was changed:  dcosctl apps diff ${backupId}`] : []),
-          suggestion ?? suggest`roll it back:  dcosctl apps cancel ${id}`,
+          problem?.suggestion ?? suggest`roll it back:  dcosctl apps cancel ${id}`,
           suggest`then look again:  dcosctl status`,
         ],
       }
@@ -170,7 +171,7 @@ type LossEvidence = Pick<ClusterEvidence, 'backup' | 'losses'>
 
 const createLossRule = (part: 'znodes' | 'jobs'): DiagnosisRule<LossEvidence> => ({
   id: lossIds[part],
-  find: ({ losses }) => [losses?.[part] ?? []].flat(),
+  find: ({ losses }) => [losses?.[part] ?? []].flat().map(problemToCause),
 })
 
 export const znodesLostRule = createLossRule('znodes')
@@ -181,7 +182,7 @@ export const backupShrunkRule: DiagnosisRule<LossEvidence> = {
   find({ backup, losses }) {
     const { normal, clusterKind: kind } = getQueryValueIfAnswered(backup) ?? {}
     const onlyInBackups = normal?.openLosses.filter(({ part }) => !losses?.[part]) ?? []
-    return [describeSuspectBackups({ kind }, onlyInBackups) ?? []].flat()
+    return [describeSuspectBackups({ kind }, onlyInBackups) ?? []].flat().map(problemToCause)
   },
 }
 

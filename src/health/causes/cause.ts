@@ -1,5 +1,6 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import { formatFullList } from '../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
 import type { TaskFailure } from '../../clients/marathon/failed-tasks.ts'
@@ -85,10 +86,15 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
 }
 
 /** The sharp losses that the cluster has now. */
-type LiveLosses = { readonly [P in CountedPart]?: CauseFoundByRule | undefined }
+type LiveLosses = { readonly [P in CountedPart]?: ProblemWithSuggestions | undefined }
 
 export type CauseFoundByRule = Pick<DiagnosedCause, 'message' | 'next'> &
   Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
+
+export const problemToCause = ({ suggestions, ...problem }: ProblemWithSuggestions): CauseFoundByRule => ({
+  ...problem,
+  next: suggestions,
+})
 
 export interface DiagnosisRule<E = ClusterEvidence> {
   readonly id: string

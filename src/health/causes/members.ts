@@ -36,7 +36,7 @@ const zookeeperStandalone: DiagnosisRule<HostEvidence> = {
     })
     if (strays.length === 0) return []
     const nodes = strays.map(({ name }) => name)
-    const reason = strays.find(({ fault }) => fault)?.fault?.reason ?? 'it was started without server lines'
+    const reason = strays.find(({ fault }) => fault)?.fault?.message ?? 'it was started without server lines'
     const label = `ZooKeeper on ${formatFullList(nodes)}`
     const treesText = nodes.length > 1 ? 'several trees' : 'two trees'
     // Of DC/OS and a connection string, it is not known whether the lines are back.
@@ -68,11 +68,11 @@ const wrongMyid: DiagnosisRule<HostEvidence> = {
   find: (evidence, openSymptoms) =>
     [...(evidence.memberFaults ?? [])]
       .filter(([, { kind }]) => kind === 'myid')
-      .map(([node, { reason, suggestion }]) => {
+      .map(([node, { message, suggestion }]) => {
         const downUnit = findUnhealthyUnits(evidence, openSymptoms).find(unit => unit.node === node)
         return {
           nodes: [node],
-          message: `ZooKeeper on ${node} ${downUnit ? "can't join the others" : 'would not join the others after a restart'}: ${reason}.`,
+          message: `ZooKeeper on ${node} ${downUnit ? "can't join the others" : 'would not join the others after a restart'}: ${message}.`,
           next: [suggestion, ...(downUnit ? [suggestRestart('then restart it', downUnit)] : [])],
           explains: [`zookeeper:${node}`],
         }

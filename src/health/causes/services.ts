@@ -162,9 +162,9 @@ const logDamaged = ruleForUnits(
 const agentRefused: DiagnosisRule = {
   id: 'agent-refused',
   find: ({ agents: agentsQuery }) =>
-    (getQueryValueIfAnswered(agentsQuery)?.refusals ?? []).map(({ node, why, suggestion }) => ({
+    (getQueryValueIfAnswered(agentsQuery)?.refusals ?? []).map(({ node, message, suggestion }) => ({
       nodes: [node],
-      message: why,
+      message,
       next: [suggestion],
       explains: [`agent:${node}`],
     })),

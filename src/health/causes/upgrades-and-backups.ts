@@ -7,7 +7,7 @@ import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
 import type { BackupScheduleStatus } from '../status/backup-status.ts'
 import { getQueryValueIfAnswered } from '../status/cluster-status.ts'
 import { listStoreProblems } from '../status/store-status.ts'
-import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
+import { type CauseFoundByRule, type ClusterEvidence, type DiagnosisRule, problemToCause } from './cause.ts'
 
 export const mixedMasterVersionsRule: DiagnosisRule = {
   id: 'half-upgraded',
@@ -44,7 +44,10 @@ const storeUnusable: DiagnosisRule = {
 
 const ruleForStores = (ruleId: string, storeProblemKinds: readonly string[]): DiagnosisRule => ({
   id: ruleId,
-  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => storeProblemKinds.includes(kind)),
+  find: ({ stores }) =>
+    listStoreProblems(stores)
+      .filter(({ kind }) => storeProblemKinds.includes(kind))
+      .map(problemToCause),
 })
 
 export const backupLostRule = ruleForStores('backup-lost', ['lost'])
@@ -94,7 +97,7 @@ const backupMissing: DiagnosisRule = {
     }
     const otherHostPrefix = newest && newest.host !== localSetup.hostName ? `on ${newest.host}, ` : ''
     const next = [
-      ...(deletedHint ? [deletedHint.next] : []),
+      ...(deletedHint ? [deletedHint.suggestion] : []),
       suggest`take a backup:  dcosctl backup`,
       otherHostPrefix === '' && getQueryValueIfAnswered(nightly) === null
         ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localSetup.backupCron ?? '0 4 * * *'}`

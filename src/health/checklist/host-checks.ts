@@ -97,13 +97,13 @@ export const survivesRebootHealthCheck: HealthCheck = {
   async ask({ inspectBoots }) {
     const { hosts: bootAnswers, ...agentGaps } = await inspectBoots()
     const { suggestion = 'see what starts it, in cloud-init, rc.local or cron' } =
-      getSuccessfulAnswerValues(bootAnswers).find(({ problem }) => problem) ?? {}
+      getSuccessfulAnswerValues(bootAnswers).find(({ problem }) => problem)?.problem ?? {}
     const wording = { expected: survivesRebootWanted, observed: survivesRebootWanted, suggestion }
     const overallFinding = evaluateRespondingNodes(
       bootAnswers,
       wording,
       suggest`see why:  dcosctl status`,
-      ({ problem, warning }) => problem ?? (warning && { message: warning, severity: 'note' }),
+      ({ problem, warning }) => problem?.message ?? (warning && { message: warning, severity: 'note' }),
     )
     return withAgentGaps(overallFinding, agentGaps, 'warning')
   },

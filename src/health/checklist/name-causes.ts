@@ -2,6 +2,7 @@
 
 import { findAndDescribeLostBackups } from '../../backup/copy/lost-backups.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { problemToCause } from '../causes/cause.ts'
 import { toDiagnosedCauses } from '../causes/diagnose.ts'
 import { findCauseOfCheck, isDiagnosedCheck } from '../causes/failed-checks.ts'
 import { fullDiskCauseIds } from '../causes/hosts.ts'
@@ -59,12 +60,12 @@ function addCause(checkResult: HealthCheckResult, diagnosedCauses: readonly Diag
  * code, because the cluster is healthy.
  */
 export async function findUnnoticedBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
-  const [lostBackupCauses, backupScheduleStatus] = await Promise.all([
+  const [lostBackups, backupScheduleStatus] = await Promise.all([
     findAndDescribeLostBackups(ctx),
     getLocalScheduleStatus(ctx.file).catch(() => undefined),
   ])
   return [
-    ...toDiagnosedCauses(backupLostRule.id, lostBackupCauses),
+    ...toDiagnosedCauses(backupLostRule.id, lostBackups.map(problemToCause)),
     ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(backupScheduleStatus)),
   ]
 }

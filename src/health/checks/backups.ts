@@ -51,7 +51,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       return {
         ...freshness,
         observed: `${freshness.observed}. ${undeleteHint.message}`,
-        next: [undeleteHint.next, prefixSuggestion('else ', freshness.suggestion)],
+        next: [undeleteHint.suggestion, prefixSuggestion('else ', freshness.suggestion)],
       }
     },
   },

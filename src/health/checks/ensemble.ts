@@ -147,7 +147,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
         ? {
             passed: false,
             ...(zooCfgDrift.isFault && { severity: 'error' }),
-            observed: zooCfgDrift.summary,
+            observed: zooCfgDrift.message,
             expected,
             next: zooCfgDrift.suggestions,
           }

@@ -7,12 +7,12 @@ import {
   lossIds,
 } from '../../backup/read/open-losses.ts'
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import { formatCount } from '../../base/text/format.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { passVerdict } from '../../plan/verdict.ts'
 import { type CountedPart, shrinkLimit } from '../../store/loss.ts'
 import type { NormalSizes } from '../../store/normal-size.ts'
-import type { CauseFoundByRule } from '../causes/cause.ts'
 import type { HealthCheck, HealthFinding } from '../checklist/health-check.ts'
 import type { HealthCheckDataSource } from '../checklist/health-check-data.ts'
 
@@ -24,11 +24,11 @@ const common = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our own limit)',
 } as const
 
-const toFailure = ({ message, next }: CauseFoundByRule): HealthFinding => ({
+const toFailure = ({ message, suggestions }: ProblemWithSuggestions): HealthFinding => ({
   passed: false,
   observed: message,
   expected,
-  next,
+  next: suggestions,
 })
 
 const cannotTell = (reason: string, severity: 'note' | 'warning'): HealthFinding => ({

@@ -57,7 +57,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
           '; ',
         ),
         expected,
-        next: uniqueSuggestions(problems.flatMap(({ next }) => next)).slice(0, 3),
+        next: uniqueSuggestions(problems.flatMap(problem => problem.suggestions)).slice(0, 3),
       }
     },
   },
@@ -118,7 +118,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       if (waitingApps.length === 0) return passVerdict('none waits for long', expected)
       const waitingIds = waitingApps.map(({ appId }) => appId)
       const [withoutOffers] = await findAppsWithoutOffers(ctx, waitingIds)
-      const observed = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.why}` : ''}`
+      const observed = `waiting: ${formatShortList(waitingIds)}${withoutOffers ? `; ${withoutOffers.message}` : ''}`
       const remedy = withoutOffers?.suggestion ?? suggest`see what no agent has:  dcosctl apps lint --live`
       return failVerdict(observed, expected, remedy)
     },

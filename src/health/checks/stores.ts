@@ -21,7 +21,7 @@ function findStoreProblem(
     ...unknownFlag,
     observed: problems.map(({ message }) => message).join(' '),
     expected: expectedText,
-    next: firstProblem.next,
+    next: firstProblem.suggestions,
   }
 }
 

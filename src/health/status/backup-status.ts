@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { readWarningRecord } from '../../backup/create/warnings.ts'
 import { describeDoubtfulBackup } from '../../backup/read/open-losses.ts'
 import { describeWhatCannotBeRestored, listObjectWarnings } from '../../backup/read/restorable-text.ts'
+import type { ActionableProblem } from '../../base/findings.ts'
 import { type Suggestion, toStoredSuggestion } from '../../base/text/suggestion.ts'
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
@@ -17,11 +18,11 @@ import { readLastBackupRecord } from '../../runs/backup-command/record.ts'
 import { getScheduleMetadata, type InstalledSchedule } from '../../schedule/installed.ts'
 import { findSchedulesByOwner } from '../../schedule/owner.ts'
 import { readScheduleResults } from '../../schedule/results.ts'
-import { findLastBackupProblem, type ScheduleProblem } from '../../schedule/schedule-health.ts'
+import { findLastBackupProblem } from '../../schedule/schedule-health.ts'
 import { findScheduleProblems } from '../../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { countAllZnodes, measureBackup } from '../../store/loss.ts'
 import { findNewestGoodBackup } from '../../store/newest-good.ts'
 import type { NormalSizes } from '../../store/normal-size.ts'
@@ -64,7 +65,7 @@ export interface BackupStatus {
   /** The number of apps in the good backup before the newest good one. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** A hint about deleted backups, set if a versioned bucket has no good backup. */
-  readonly deletedHint?: VersionedBucketUndeleteHint | undefined
+  readonly deletedHint?: ActionableProblem | undefined
   /** The backups that are newer than the newest good one, each with the reason why it doesn't count as good. */
   readonly passedOver: readonly {
     readonly backup: string
@@ -205,8 +206,8 @@ export async function getLocalScheduleStatus(clusterFile: ClusterFile): Promise<
   const [firstCron = '?'] = schedules.flatMap(installedSchedule => getScheduleMetadata(installedSchedule)?.cron ?? [])
   return {
     cron: firstCron,
-    problems: problems.map(({ what }) => what),
-    next: problems.map(({ next }) => next),
+    problems: problems.map(({ message }) => message),
+    next: problems.map(({ suggestion }) => suggestion),
     lastTrouble,
   }
 }
@@ -214,7 +215,7 @@ export async function getLocalScheduleStatus(clusterFile: ClusterFile): Promise<
 async function inspectSchedule(
   schedule: InstalledSchedule,
   now: Date,
-): Promise<{ readonly problems: readonly ScheduleProblem[]; readonly lastTrouble?: string }> {
+): Promise<{ readonly problems: readonly ActionableProblem[]; readonly lastTrouble?: string }> {
   const [problems, results] = await Promise.all([
     findScheduleProblems(schedule, now),
     readScheduleResults(schedule, now),

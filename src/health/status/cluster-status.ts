@@ -1,6 +1,7 @@
 // The types of the data that `dcosctl status` collects about a cluster.
 
 import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import type { Suggestion } from '../../base/text/suggestion.ts'
 import type { MasterHealth } from '../../clients/mesos/master.ts'
 import type { GhostTasks } from '../../cluster/discovery/marathon/ghost-tasks.ts'
@@ -99,11 +100,9 @@ export interface AppsSummary {
   readonly services?: QueryResult<readonly SdkServiceState[]>
 }
 
-export interface SdkServiceState {
+export interface SdkServiceState extends ProblemWithSuggestions {
   readonly name: string
   readonly state: 'healthy' | 'deploying' | 'unhealthy' | 'unknown'
-  readonly message: string
-  readonly next: readonly Suggestion[]
 }
 
 /** The number of health checks, and the details of those that failed or got no answer. */

@@ -67,7 +67,7 @@ export async function getEnsembleStatus(
     now,
   })
   const backupSuggestions = [
-    ...listStoreProblems(stores).flatMap(storeProblem => storeProblem.next),
+    ...listStoreProblems(stores).flatMap(storeProblem => storeProblem.suggestions),
     ...(getQueryValueIfAnswered(nightly)?.next ?? []),
   ]
   return {

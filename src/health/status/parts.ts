@@ -45,7 +45,7 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
     twice: listAgentsWithStatus('not active').filter(inactiveAgentName => activeAgentNames.has(inactiveAgentName)),
     inMaintenance: maintenanceNames,
     unreachable: unreachableAgents,
-    refused: refusedAgents.map(({ why }) => why),
+    refused: refusedAgents.map(({ message }) => message),
     refusals: refusedAgents,
     deactivated: sortedAgents
       .filter(isAgentDeactivated)

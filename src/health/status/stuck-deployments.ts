@@ -1,5 +1,6 @@
 // Finds stuck deployments, why they are stuck, and the last backup before them.
 
+import type { Problem } from '../../base/findings.ts'
 import type { MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { listAffectedIds } from '../../clients/marathon/marathon.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -16,10 +17,8 @@ export interface StuckDeployment {
   readonly id: string
   readonly since: string
   readonly apps: readonly string[]
-  /** The reason why the deployment is waiting, if Mesos or Marathon shows one. */
-  readonly why: string | undefined
-  /** Set if the reason lies with Mesos' allocator, and not with the app. */
-  readonly suggestion?: string | undefined
+  /** Why it waits, if Mesos or Marathon shows that. There is a suggestion if the reason lies with Mesos' allocator. */
+  readonly problem: Problem | undefined
   readonly lastGoodBackup: string | undefined
 }
 
@@ -39,8 +38,7 @@ export async function findStuckDeployments(
     id: deployment.id,
     since: deployment.version ?? oldestStartIsoTime,
     apps: listAffectedIds(deployment),
-    why: waitingDeployments.find(({ id }) => id === deployment.id)?.waitReason,
-    suggestion: waitingDeployments.find(({ id }) => id === deployment.id)?.suggestion,
+    problem: waitingDeployments.find(({ id }) => id === deployment.id),
     lastGoodBackup: lastBackupBefore,
   }))
 }

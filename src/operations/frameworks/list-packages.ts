@@ -1,9 +1,10 @@
 // Lists installed packages, and the upgrades that each allows. Reads only.
 
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
+import type { Problem } from '../../base/findings.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { type Suggestion, suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
+import { suggest, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { formatTable } from '../../base/text/table.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
@@ -30,10 +31,8 @@ export interface InstalledPackage {
   readonly version: string
 }
 
-interface UnknownUpgrades {
+interface UnknownUpgrades extends Problem {
   readonly upgradesTo: null
-  readonly problem: string
-  readonly suggestion: Suggestion | null
 }
 
 export interface PackageList {
@@ -81,8 +80,8 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
   )
   const toUnknownUpgrades = (error: unknown): UnknownUpgrades => ({
     upgradesTo: null,
-    problem: errorMessage(error),
-    suggestion: findErrorSuggestion(error) ?? null,
+    message: errorMessage(error),
+    suggestion: findErrorSuggestion(error),
   })
   const packages = await mapParallel(packagesFromLabels, maxConcurrentCosmosRequests, async installed => {
     const upgrades = await fetchPackageUpgrades(ctx, installed).catch(toUnknownUpgrades)
@@ -96,6 +95,15 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
   return { dcos: targetDcosVersion, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
 }
 
+export const toPackageListJson = ({ dcos, packages }: PackageList) => ({ dcos, packages: packages.map(toPackageJson) })
+
+function toPackageJson(pkg: PackageList['packages'][number]) {
+  if (pkg.upgradesTo !== null) return pkg
+
+  const { message, suggestion = null, ...others } = pkg
+  return { ...others, problem: message, suggestion }
+}
+
 export function formatPackageList({ dcos: targetDcosVersion, packages }: PackageList, useColours: boolean): string {
   if (packages.length === 0) return 'No app in Marathon was installed from a package.'
   const rows = packages.map(pkg => [
@@ -105,8 +113,8 @@ export function formatPackageList({ dcos: targetDcosVersion, packages }: Package
     pkg.needsUpgrade === 'yes' ? `yes, to ${pkg.atLeast}` : pkg.needsUpgrade,
   ])
   const unqueryablePackages = packages.filter(pkg => pkg.upgradesTo === null)
-  const problemLines = [...Map.groupBy(unqueryablePackages, ({ problem }) => problem)].flatMap(([problem, affected]) =>
-    wrapText(`${formatShortList(affected.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
+  const problemLines = [...Map.groupBy(unqueryablePackages, ({ message }) => message)].flatMap(([message, affected]) =>
+    wrapText(`${formatShortList(affected.map(({ app }) => app))}: ${message}`, defaultWrapColumns),
   )
   const nextSteps = uniqueSuggestions(unqueryablePackages.flatMap(({ suggestion }) => suggestion ?? []))
   if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))

@@ -19,12 +19,12 @@ import { findMachineDifferences } from './same-machine-gate.ts'
 export const survivesRebootCheck: GateCheck<'survives-reboot'> = async (check, ctx, { run }) => {
   const undropped = check.nodes.filter(node => !run.dropped.has(node))
   const bootByNode = new Map<NodeName, NextBoot>()
-  const suggestion = (node: NodeName) => bootByNode.get(node)?.suggestion ?? suggest`see why:  dcosctl status`
+  const suggestion = (node: NodeName) => bootByNode.get(node)?.problem?.suggestion ?? suggest`see why:  dcosctl status`
   const texts = { expected: survivesRebootWanted, passText: formatNOfNNodes(undropped, 'node'), suggestion }
   const verdict = await checkEveryNode(undropped, texts, async node => {
     const boot = await fetchNextBoot(ctx, node)
     bootByNode.set(node, boot)
-    return boot.problem && `would not be back, since ${boot.problem}`
+    return boot.problem && `would not be back, since ${boot.problem.message}`
   })
   const warnings = undropped.flatMap(node => {
     const warning = bootByNode.get(node)?.warning

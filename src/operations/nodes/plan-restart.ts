@@ -102,7 +102,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
 async function assertNoRejectedAgent(ctx: ClusterContext, inactiveNodes: readonly NodeName[]): Promise<void> {
   await assertNotInMaintenance(ctx, inactiveNodes)
   const [rejectedAgent] = await findRefusedAgents(ctx, inactiveNodes)
-  if (rejectedAgent) throw refusedError(`${rejectedAgent.why}.`, rejectedAgent.suggestion)
+  if (rejectedAgent) throw refusedError(`${rejectedAgent.message}.`, rejectedAgent.suggestion)
 }
 
 /**

@@ -1,16 +1,14 @@
 // Takes the backup in the first store that works.
 
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
-import type { Suggestion } from '../../base/text/suggestion.ts'
+import type { Problem } from '../../base/findings.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
 import { getContextForStore, listStoreNames } from '../../cluster/context/stores.ts'
 import type { RunResult } from '../../runs/drive.ts'
 
-interface FailedStore {
+interface FailedStore extends Problem {
   readonly name: string
-  readonly reason: string
-  readonly suggestion: Suggestion | undefined
 }
 
 export interface StoreFailoverResult {
@@ -55,7 +53,7 @@ export async function backUpToFirstWorkingStore(
     }
     failedStores.push({
       name: storeName,
-      reason: errorMessage(storeError),
+      message: errorMessage(storeError),
       suggestion: findErrorSuggestion(storeError),
     })
   }

@@ -7,11 +7,12 @@ import {
   describeFailedCopies,
   toFailedCopyResult,
 } from '../../backup/copy/copy.ts'
-import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost-backups.ts'
+import { findAndDescribeLostBackups } from '../../backup/copy/lost-backups.ts'
 import type { Warn } from '../../backup/create/warnings.ts'
 import { formatDoubtful, suggestAboutDoubts, suggestAboutLosses } from '../../backup/read/loss-advice.ts'
 import { describeBackupWarnings, describeOddMembers } from '../../backup/read/restorable-text.ts'
 import { DcosctlError } from '../../base/errors.ts'
+import type { ProblemWithSuggestions } from '../../base/findings.ts'
 import { type Suggestion, suggest, toStoredSuggestion, uniqueSuggestions } from '../../base/text/suggestion.ts'
 import { withClusterFromFile } from '../../cli/open-cluster.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
@@ -136,18 +137,18 @@ export async function copyBackupAndReportGaps(
     ...(failed.what.length + stores.failedStores.length > 0
       ? [...suggestions, suggest`then copy it:  dcosctl backup copy`]
       : []),
-    ...losses.flatMap(({ next }) => next),
+    ...losses.flatMap(loss => loss.suggestions),
   ])
 }
 
 export const describeFailedStores = ({ failedStores }: StoreFailoverResult): readonly string[] =>
-  failedStores.map(({ name, reason }) => `Store ${name} can't be used: ${reason}.`)
+  failedStores.map(({ name, message }) => `Store ${name} can't be used: ${message}.`)
 
 async function copyToOtherStores(
   ctx: ClusterContext,
   manifest: Manifest,
   { used, copyTargetStores }: StoreFailoverResult,
-): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly StoreProblem[] }> {
+): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly ProblemWithSuggestions[] }> {
   const { backup: backupName } = manifest
   if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backupName)
   const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, copyTargetStores)

@@ -112,7 +112,7 @@ function pausedError(
     state: [
       ...describeNodeStates(runState).split('\n'),
       ...(isPlanned ? describePlannedStop(runState, stopReason.part).state : []),
-      ...listUnfinishedWork(runState, deactivatedNodes).map(unfinishedWork => unfinishedWork.state),
+      ...listUnfinishedWork(runState, deactivatedNodes).map(unfinishedWork => unfinishedWork.message),
       ...collectRunWarnings(runState).text,
       ...settingsDriftNotes,
     ],

@@ -99,7 +99,7 @@ export function nodesJoinedDuringRunError(
     what: `Run ${run} has finished, but ${whoHas} joined meanwhile. ${formatShortList(joinedNodeFindingTexts, '; ')}.`,
     state: [
       `The nodes of the plan are done. The run did not touch ${pronoun}.`,
-      ...listNodesOutOfService(runState, deactivatedNodes).map(outOfService => outOfService.state),
+      ...listNodesOutOfService(runState, deactivatedNodes).map(outOfService => outOfService.message),
       ...runWarnings.text,
     ],
     next: [

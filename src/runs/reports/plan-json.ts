@@ -31,4 +31,4 @@ function toAcceptanceJson({ what, by, reason, ...unpromised }: Acceptance) {
 }
 
 export const toObstaclesJson = (blockers: readonly Blocker[]) =>
-  blockers.map(({ id, message, suggestion }) => ({ id, says: message, suggestion }))
+  blockers.map(({ id, message, suggestion }) => ({ id, says: message, suggestion: suggestion ?? null }))

@@ -1,8 +1,9 @@
 // Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
 
 import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
+import type { ActionableProblem } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
-import { type Suggestion, shell, suggest } from '../../base/text/suggestion.ts'
+import { shell, suggest } from '../../base/text/suggestion.ts'
 import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
 import type { RunState } from '../../engine/state.ts'
 import { loseNewerDataRisk } from '../../operations/recover/acceptances.ts'
@@ -19,22 +20,17 @@ import { isAccepted, listOwnSteps, listTopLevelSteps, type NodeName } from '../.
 import { listNodesOutOfService } from '../rollout/outcome.ts'
 import { hasDrainBegun } from '../rollout/progress.ts'
 
-export interface UnfinishedWork {
-  readonly state: string
-  /** A command that finishes the work without resuming the run. */
-  readonly suggestion: Suggestion
-}
-
+/** Each suggestion is a command that finishes the work without resuming the run. */
 export const listUnfinishedWork = (
   runState: RunState,
   deactivatedNodes?: readonly NodeName[],
-): readonly UnfinishedWork[] => [
+): readonly ActionableProblem[] => [
   ...describeUnfinishedReinstall(runState, deactivatedNodes),
   ...describeUnservedBundle(runState),
   ...describeUnlistedServers(runState),
   ...describeUnfinishedRecovery(runState),
   ...listDeactivatedForVolumes(runState).map(({ node }) => ({
-    state: `${node} stays deactivated, and gets no new tasks.`,
+    message: `${node} stays deactivated, and gets no new tasks.`,
     suggestion: suggest`activate it; that is refused if a volume would be destroyed:  dcosctl node activate ${node}`,
   })),
   ...listNodesOutOfService(runState, deactivatedNodes),
@@ -45,7 +41,7 @@ export const listUnfinishedWork = (
 function describeUnfinishedDrain(
   runState: RunState,
   deactivatedNodes?: readonly NodeName[],
-): readonly UnfinishedWork[] {
+): readonly ActionableProblem[] {
   if (runState.plan.runbook !== 'drain-agents') return []
   const lanes = listRollouts(runState.plan).flatMap(rollout => rollout.lanes)
   const drained = lanes
@@ -53,10 +49,10 @@ function describeUnfinishedDrain(
     .filter(node => hasDrainBegun(runState, node) && (deactivatedNodes?.includes(node) ?? true))
   if (drained.length === 0) return []
   const suggestion = suggest`to give them tasks again:  dcosctl node activate ${drained}`
-  return [{ state: `Drained: ${formatShortList(drained)}.`, suggestion }]
+  return [{ message: `Drained: ${formatShortList(drained)}.`, suggestion }]
 }
 
-function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork[] {
+function describeUnfinishedRecovery(runState: RunState): readonly ActionableProblem[] {
   const heldServicesText = describeHeldServices(runState)
   // Without the first, a new recovery would take the data of a failed upgrade for a survivor's.
   const repeatedRisks = [loseNewerDataRisk, endNewerTasksRisk]
@@ -65,14 +61,14 @@ function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork
     ? []
     : [
         {
-          state: heldServicesText,
+          message: heldServicesText,
           suggestion: suggest`start a new recovery:  dcosctl recover ${nameBackupOfRecovery(runState)} ${acceptFlags}`,
         },
       ]
 }
 
 /** A new server starts without a vote, and enters the cluster file once it has the data. */
-function describeUnlistedServers({ plan, steps }: RunState): readonly UnfinishedWork[] {
+function describeUnlistedServers({ plan, steps }: RunState): readonly ActionableProblem[] {
   if (!getRunbookTraits(plan).changesMembers) return []
   const actions = listTopLevelSteps(plan).map(({ id, action }) => ({
     ...actionSchema.parse(action),
@@ -85,7 +81,7 @@ function describeUnlistedServers({ plan, steps }: RunState): readonly Unfinished
     if (each.type !== 'set-server-list' || !each.donor || each.is === 'not-started') return []
     if (isVoter(each.list, each.node) || listedNodes.includes(each.node)) return []
     return {
-      state: `ZooKeeper may run on ${each.node} without a vote, under an id that the cluster file does not have. Until you stop it, checks and backups can't use ${each.node}.`,
+      message: `ZooKeeper may run on ${each.node} without a vote, under an id that the cluster file does not have. Until you stop it, checks and backups can't use ${each.node}.`,
       suggestion: `to begin again, stop ZooKeeper on ${each.node}, rename its version-2 folders, and repeat the command`,
     }
   })
@@ -108,7 +104,7 @@ function findStepByAction({ plan, steps: stepStates }: RunState, actionName: Act
 function describeUnfinishedReinstall(
   runState: RunState,
   deactivatedNodes?: readonly NodeName[],
-): readonly UnfinishedWork[] {
+): readonly ActionableProblem[] {
   const installStepProgress = findStepByAction(runState, 'install-node')
   if (installStepProgress.action?.type !== 'install-node') return []
   const { node, role } = installStepProgress.action
@@ -119,11 +115,11 @@ function describeUnfinishedReinstall(
     wasEmptyMachine && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const downWarning = {
-    state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${runState.run}.* there.`,
+    message: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${runState.run}.* there.`,
     suggestion: suggest`install it again:  ${reinstallCommandParts}`,
   }
   const drainWarning = {
-    state: `${node} gets no new tasks until it is activated.`,
+    message: `${node} gets no new tasks until it is activated.`,
     suggestion: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
@@ -136,10 +132,10 @@ function describeUnfinishedReinstall(
   ]
 }
 
-function describeUnservedBundle(runState: RunState): readonly UnfinishedWork[] {
+function describeUnservedBundle(runState: RunState): readonly ActionableProblem[] {
   const [masterProgress] = runState.rollings.values()
   const areMastersUpgraded = masterProgress && [...masterProgress.lanes.values()].every(({ is }) => is === 'finished')
   if (!areMastersUpgraded || !findStepByAction(runState, 'serve-bundle').isUnfinished) return []
   const suggestion = suggest`unless you go back to the old version, serve the new one:  dcosctl upgrade finish`
-  return [{ state: 'New nodes may still get the old bundle.', suggestion }]
+  return [{ message: 'New nodes may still get the old bundle.', suggestion }]
 }

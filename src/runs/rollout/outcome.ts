@@ -1,5 +1,6 @@
 // Says what a rollout has changed on its hosts, and which nodes it has left out of service. Pure.
 
+import type { ActionableProblem } from '../../base/findings.ts'
 import { formatShortList } from '../../base/text/format.ts'
 import { suggest } from '../../base/text/suggestion.ts'
 import { wasFoundInPlace } from '../../engine/needless-hooks.ts'
@@ -75,7 +76,10 @@ export function formatServiceOutcomes(outcomes: readonly ServiceOutcome[]): read
  * Lists the agents that are still drained, and the nodes whose second hook has not run.
  * @param deactivatedNodes as Mesos has them now. Undefined if it does not answer.
  */
-export function listNodesOutOfService(runState: RunState, deactivatedNodes?: readonly NodeName[]) {
+export function listNodesOutOfService(
+  runState: RunState,
+  deactivatedNodes?: readonly NodeName[],
+): readonly ActionableProblem[] {
   const hasStepBegun = (step: Step): boolean => runState.steps.get(step.id)?.is !== 'not-started'
   const listNodesTakenOut = (
     lanes: readonly Lane[],
@@ -119,7 +123,7 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
     ...(stillDrainedNodes.length > 0
       ? [
           {
-            state: `${deactivatedNodes ? 'Still drained' : 'Mesos does not say whether these are still drained'}: ${formatShortList(stillDrainedNodes)}.`,
+            message: `${deactivatedNodes ? 'Still drained' : 'Mesos does not say whether these are still drained'}: ${formatShortList(stillDrainedNodes)}.`,
             suggestion: suggest`give them work again once they are well:  dcosctl node activate ${stillDrainedNodes}`,
           },
         ]
@@ -127,7 +131,7 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
     ...(neverDrainedNodes.length > 0
       ? [
           {
-            state: `Deactivated, and not drained: ${formatShortList(neverDrainedNodes)}.`,
+            message: `Deactivated, and not drained: ${formatShortList(neverDrainedNodes)}.`,
             suggestion: suggest`give them work again:  dcosctl node activate ${neverDrainedNodes}`,
           },
         ]
@@ -135,7 +139,7 @@ export function listNodesOutOfService(runState: RunState, deactivatedNodes?: rea
     ...(nodesAwaitingAfterHook.length > 0
       ? [
           {
-            state: `hooks.afterNode has not run for ${formatShortList(nodesAwaitingAfterHook)}.`,
+            message: `hooks.afterNode has not run for ${formatShortList(nodesAwaitingAfterHook)}.`,
             suggestion: 'run that hook by hand',
           },
         ]

@@ -170,7 +170,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
   'wrong-myid': [
     {
       ...zookeeperOfM2({ state: 'stopped' }),
-      memberFaults: new Map([['m2', { kind: 'myid', reason: 'its myid is 3, not 2', suggestion: 'write 2' }]]),
+      memberFaults: new Map([['m2', { kind: 'myid', message: 'its myid is 3, not 2', suggestion: 'write 2' }]]),
     },
     "m2 can't join the others: its myid is 3, not 2",
     'write 2\nthen restart it:  dcosctl node exec m2 --sudo -- systemctl restart',
@@ -183,7 +183,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
   'no-offers': [
     apps({
       unhealthy: ['/web'],
-      withoutOffers: [{ appId: '/web', why: '/web gets no offers', suggestion: 'raise it' }],
+      withoutOffers: [{ appId: '/web', message: '/web gets no offers', suggestion: 'raise it' }],
     }),
     '/web gets no offers',
     'raise it',
@@ -279,7 +279,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
     'dcosctl restore latest --only replicated-log',
   ],
   'agent-refused': [
-    agents({ refusals: [{ node: 'a2', why: 'Mesos refuses a2', suggestion: 'let it join' }] }),
+    agents({ refusals: [{ node: 'a2', message: 'Mesos refuses a2', suggestion: 'let it join' }] }),
     'Mesos refuses a2',
     'let it join',
   ],
@@ -332,7 +332,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
             name: 'kafka',
             state: 'unhealthy',
             message: 'a pod is down',
-            next: [suggest`see:  dcosctl frameworks list`],
+            suggestions: [suggest`see:  dcosctl frameworks list`],
           },
         ],
       },
@@ -347,7 +347,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
           id: 'd1',
           since: '2026-11-19T14:07:00Z',
           apps: ['/web'],
-          why: '/web waits for memory',
+          problem: { message: '/web waits for memory' },
           lastGoodBackup: 'OLD',
         },
       ],
@@ -369,8 +369,12 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
     'm2 has 5 znodes fewer',
     'restore --only zookeeper --node m2',
   ],
-  'znodes-lost': [{ losses: { znodes: { message: 'down from 3095', next: ['see it'] } } }, 'down from 3095', 'see it'],
-  'jobs-lost': [{ losses: { jobs: { message: 'down from 4', next: ['see it'] } } }, 'down from 4', 'see it'],
+  'znodes-lost': [
+    { losses: { znodes: { message: 'down from 3095', suggestions: ['see it'] } } },
+    'down from 3095',
+    'see it',
+  ],
+  'jobs-lost': [{ losses: { jobs: { message: 'down from 4', suggestions: ['see it'] } } }, 'down from 4', 'see it'],
   'backup-shrunk': [
     {
       backup: {
@@ -422,14 +426,20 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, mes
     'dcosctl upgrade',
   ],
   'backup-lost': [
-    { stores: { value: [{ name: 'main', problem: { kind: 'lost', message: 'Is it mounted?', next: ['mount it'] } }] } },
+    {
+      stores: {
+        value: [{ name: 'main', problem: { kind: 'lost', message: 'Is it mounted?', suggestions: ['mount it'] } }],
+      },
+    },
     'Is it mounted?',
     'mount it',
   ],
   'copy-missing': [
     {
       stores: {
-        value: [{ name: 'offsite', problem: { kind: 'unreachable', message: 'No bucket', next: ['create it'] } }],
+        value: [
+          { name: 'offsite', problem: { kind: 'unreachable', message: 'No bucket', suggestions: ['create it'] } },
+        ],
       },
     },
     'No bucket',
@@ -794,9 +804,9 @@ test('a full heap is named also while the server serves between two crashes', ()
 })
 
 test('a deployment that waits for Mesos is not rolled back', () => {
-  const stuck = { id: 'd1', since: '2026-11-19T14:07:00Z', apps: ['/web'], why: 'a quota', lastGoodBackup: 'OLD' }
+  const stuck = { id: 'd1', since: '2026-11-19T14:07:00Z', apps: ['/web'], lastGoodBackup: 'OLD' }
 
-  expect(next(apps({ stuck: [{ ...stuck, suggestion: 'raise it' }] }))).toBe(
+  expect(next(apps({ stuck: [{ ...stuck, problem: { message: 'a quota', suggestion: 'raise it' } }] }))).toBe(
     'raise it\nthen look again:  dcosctl status',
   )
 })

@@ -78,7 +78,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'services-healthy': {
     apps: [app({ labels: { DCOS_COMMONS_API_VERSION: 'v1' } })],
     sdkServices: [
-      { name: 'kafka', state: 'unhealthy', message: '2 of its 3 pods serve', next: ['see why in its logs'] },
+      { name: 'kafka', state: 'unhealthy', message: '2 of its 3 pods serve', suggestions: ['see why in its logs'] },
     ],
   },
   'apps-placed': { queued: [{ appId: '/large', since: ago(11), waits: 'for-offers' }] },
@@ -97,9 +97,14 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
       ],
     }),
   },
-  'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', message: 'gone', next: ['mount it'] } }] },
+  'backup-present': {
+    stores: [{ name: 'main', problem: { kind: 'lost', message: 'gone', suggestions: ['mount it'] } }],
+  },
   'backup-copied': {
-    stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', message: 'old', next: ['copy'] } }],
+    stores: [
+      ...healthy.stores,
+      { name: 'offsite', problem: { kind: 'behind', message: 'old', suggestions: ['copy'] } },
+    ],
   },
   'backup-schedule': { nightly: { cron: '0 2 * * *', problems: ["it can't start"] } },
   'backup-safe': { storeSafety: { observed: 's3://backups keeps no versions', suggestion: 'switch on versioning' } },

@@ -229,7 +229,10 @@ export function observed(seen: Seen): HealthCheckDataSource {
     findStepProblems: async () => ({ silentAgents: [], problems: ofEach(seen.stepProblem) }),
     inspectBoots: async () => ({
       silentAgents: [],
-      hosts: ofEach({ problem: seen.bootProblem, suggestion: 'enable it', warning: undefined }),
+      hosts: ofEach({
+        problem: seen.bootProblem === undefined ? undefined : { message: seen.bootProblem, suggestion: 'enable it' },
+        warning: undefined,
+      }),
       sampleNote: undefined,
     }),
     getCertExpiries: async () => ofEach(certificate),

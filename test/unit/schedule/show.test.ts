@@ -221,7 +221,7 @@ test('a start that was due and left no record is a problem after one night', () 
   expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 14))).toBeUndefined()
   expect(findMissedScheduledBackup({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
   expect(findMissedScheduledBackup(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
-  expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 16))?.what).toBe(
+  expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 16))?.message).toBe(
     `the backup that was due ${at(24, 2).toISOString()} did not start`,
   )
 })

@@ -67,7 +67,7 @@ test.for(systems)('%s: Node.js is gone, and no start has failed yet', async syst
   copyFileSync(launcherOfRepository, launcher)
   program(join(bin, 'node'), 'exit 127')
 
-  expect((await failure())?.what).toBe(
+  expect((await failure())?.message).toBe(
     "the scheduled backup can't start: dcosctl needs Node.js 26.15 or newer; none was found",
   )
 })
@@ -82,7 +82,7 @@ test('a mistake in the cluster file of the schedule', async () => {
 
   writeFileSync(config, `${good}stor: {}\n`)
 
-  expect((await failure())?.what).toMatch(/can't start: .* line 4: stor is not a key that dcosctl knows$/)
+  expect((await failure())?.message).toMatch(/can't start: .* line 4: stor is not a key that dcosctl knows$/)
 })
 
 test.for([
@@ -90,7 +90,7 @@ test.for([
   ['Result=exit-code ExecMainStatus=200', 'Failed at step CHDIR', '(exit 200): Failed at step CHDIR'],
   ['Result=timeout ExecMainStatus=15', '', '(timeout)'],
 ] as const)('a unit that failed with %s, although the trial works', async ([unit, journal, message]) => {
-  expect((await host('systemd', unit, journal).failure())?.what).toBe(
+  expect((await host('systemd', unit, journal).failure())?.message).toBe(
     `the last start of dcosctl-backup-lab.service failed ${message}`,
   )
 })

@@ -1,7 +1,8 @@
 // Describes a part of a definition that Marathon rejects or changes.
+import type { Problem } from '../../../base/findings.ts'
 import type { DefinitionValueWithPath } from '../definition-node.ts'
 
-export interface DefinitionIssue {
+export interface DefinitionIssue extends Problem {
   /**
    * Marathon's reaction. It rejects `malformed` ("Invalid JSON") and `invalid` ("Object is not valid"), and answers 500
    * for `fails`. With `breaks`, it stores the definition and then malfunctions. It silently accepts `unknown` and

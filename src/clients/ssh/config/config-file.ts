@@ -3,6 +3,7 @@
 import { open } from 'node:fs/promises'
 import { ignoreMissing, OperationError } from '../../../base/errors.ts'
 import { readWithSizeLimit } from '../../../base/files/small-file.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import { parseSshConfig, type SshConfigDirective } from '../../../formats/ssh-config.ts'
 
@@ -11,14 +12,9 @@ export interface SshConfigLine extends SshConfigDirective {
   readonly location: string
 }
 
-export interface UntrustedSshFile {
-  readonly reason: string
-  readonly suggestion: Suggestion
-}
-
 export interface SshConfigFile {
   readonly lines: readonly SshConfigLine[]
-  readonly untrusted?: UntrustedSshFile | undefined
+  readonly untrusted?: ActionableProblem | undefined
 }
 
 const maxFileBytes = 64 * 1024 * 1024
@@ -40,16 +36,16 @@ export async function readSshConfigFile(configPath: string): Promise<SshConfigFi
   }
 }
 
-function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: number }): UntrustedSshFile | undefined {
+function findWhyUntrusted(path: string, { uid, mode }: { uid: number; mode: number }): ActionableProblem | undefined {
   const ownUid = process.geteuid?.() ?? 0
   if (uid !== 0 && uid !== ownUid)
     return {
-      reason: `${path} belongs to user ${uid}, not to you or root`,
+      message: `${path} belongs to user ${uid}, not to you or root`,
       suggestion: suggest`if you trust what it says, make it yours:  sudo chown ${ownUid} ${path}`,
     }
   if (mode & groupOrWorldWriteBits)
     return {
-      reason: `others can write ${path}`,
+      message: `others can write ${path}`,
       suggestion: suggest`if you trust what it says, protect it:  chmod go-w ${path}`,
     }
   return undefined

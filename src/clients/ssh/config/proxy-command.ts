@@ -1,5 +1,6 @@
 // Turns a ProxyCommand line into the command for one host, if it is safe to run.
-import { type SshConfigLine, SshConfigLineError, type UntrustedSshFile } from './config-file.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
+import { type SshConfigLine, SshConfigLineError } from './config-file.ts'
 import { getTokenValue, type SshTokenValues } from './tokens.ts'
 
 export interface ProxyCommand {
@@ -24,10 +25,10 @@ const plainUser = /^\w[\w.@-]*$/
 export function buildProxyCommand(
   line: SshConfigLine,
   tokenValues: SshTokenValues,
-  unsafeFile: UntrustedSshFile | undefined,
+  unsafeFile: ActionableProblem | undefined,
 ): ProxyCommand {
   if (unsafeFile)
-    throw new SshConfigLineError(line, `ProxyCommand is not run: ${unsafeFile.reason}`, unsafeFile.suggestion)
+    throw new SshConfigLineError(line, `ProxyCommand is not run: ${unsafeFile.message}`, unsafeFile.suggestion)
   const expandedCommand = line.rawValue.replaceAll(/%(.?)/g, (tokenText, tokenLetter: string) => {
     const tokenValue = /[%hknpr]/.test(tokenLetter) ? getTokenValue(tokenLetter, tokenValues) : undefined
     if (tokenValue === undefined)

@@ -1,6 +1,7 @@
 // The errors of ZooKeeper requests, a class for each kind.
 
 import { OperationError } from '../../../base/errors.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { type Suggestion, suggest } from '../../../base/text/suggestion.ts'
 import { addSasl, adviseTlsSetting, checkDigest, logInAsAllowedUser } from './login-advice.ts'
 
@@ -188,7 +189,7 @@ export function toZookeeperError(error: number, requestLabel: string, connection
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
-export const clientCertificateFaults = new WeakMap<Error, { readonly what: string; readonly suggestion: Suggestion }>()
+export const clientCertificateFaults = new WeakMap<Error, ActionableProblem>()
 
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
@@ -199,7 +200,7 @@ export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   const fault = error instanceof Error && /certificate|unknown ca/.test(alertText) && clientCertificateFaults.get(error)
   if (fault)
     return new ZookeeperTlsError(
-      `the server refused the TLS connection (${alertText}): ${fault.what}`,
+      `the server refused the TLS connection (${alertText}): ${fault.message}`,
       fault.suggestion,
     )
   return new ZookeeperTlsError(

@@ -5,6 +5,7 @@ import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { PeerCertificate, SecureContext } from 'node:tls'
 import { errorMessage, OperationError } from '../../../base/errors.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import { clientCertificateFaults, findRefusal, ZookeeperTlsError } from './errors.ts'
 import { addIntermediateCas, adviseTlsSetting } from './login-advice.ts'
@@ -69,23 +70,29 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2'
 const formatName = (certName: string | undefined): string => (certName ?? '').replaceAll('\n', ', ').slice(0, 200)
 
-function findLikelyFault({ subject, issuer: clientIssuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
+function findLikelyFault({
+  subject,
+  issuer: clientIssuer,
+  validFromDate,
+  validToDate,
+  keyUsage,
+}: X509Certificate): ActionableProblem {
   const name = `the client certificate ${formatName(subject)}`
   const toRemedy = (advice: string) => adviseTlsSetting(`${advice}, and name it`, 'cert')
   if (validToDate.getTime() < Date.now())
-    return { what: `${name} expired at ${validToDate.toISOString()}`, suggestion: toRemedy('get a new one') }
+    return { message: `${name} expired at ${validToDate.toISOString()}`, suggestion: toRemedy('get a new one') }
   if (validFromDate.getTime() > Date.now())
     return {
-      what: `${name} is valid only from ${validFromDate.toISOString()}`,
+      message: `${name} is valid only from ${validFromDate.toISOString()}`,
       suggestion: 'wait, or correct the clocks',
     }
   if (keyUsage && !keyUsage.includes(clientAuthUsage))
     return {
-      what: `${name} is not for clients`,
+      message: `${name} is not for clients`,
       suggestion: toRemedy('get one with the extended key usage clientAuth'),
     }
   return {
-    what: `it may not trust ${formatName(clientIssuer)}, which signed ${name}`,
+    message: `it may not trust ${formatName(clientIssuer)}, which signed ${name}`,
     suggestion: addIntermediateCas,
   }
 }

@@ -1,9 +1,11 @@
 // Asks Mesos why apps get no offers. Marathon can't know: it sees only the offers that it gets.
+
 import { setTimeout as pause } from 'node:timers/promises'
+import type { Problem } from '../../../base/findings.ts'
 import { fetchInstanceNeeds } from '../../../clients/marathon/instance-needs.ts'
 import { listAffectedIds, type MarathonDeployment } from '../../../clients/marathon/marathon.ts'
 import { fetchLaunchQueue } from '../../../clients/marathon/queue.ts'
-import { findWaitingDeployments } from '../../../clients/marathon/waiting-deployments.ts'
+import { findWaitingDeployments, type WaitingDeployment } from '../../../clients/marathon/waiting-deployments.ts'
 import { fetchRoles, findOfferObstacle } from '../../../clients/mesos/allocator.ts'
 import { fetchStateSummary } from '../../../clients/mesos/cluster-summary.ts'
 import { toSingleLine } from '../../../plan/values.ts'
@@ -11,10 +13,10 @@ import type { ClusterContext } from '../../context/cluster-context.ts'
 import { findMarathonLeader } from '../marathon/marathon.ts'
 import { getMesosLeaderClient } from './mesos-leader.ts'
 
-export interface AppWithoutOffers {
+export interface AppWithoutOffers extends Problem {
   readonly appId: string
   /** Such as `/web gets no offers: the role …`. */
-  readonly why: string
+  readonly message: string
   readonly suggestion: string
 }
 
@@ -54,8 +56,8 @@ async function askAllocator(ctx: ClusterContext, appIds: readonly string[]): Pro
   return waiting.flatMap(({ id: appId }, index) => {
     const obstacle = second[index]
     if (!obstacle || obstacle.suggestion !== first[index]?.suggestion) return []
-    const why = toSingleLine(`${appId} gets no offers: ${obstacle.reason}`)
-    return { appId, why, suggestion: toSingleLine(obstacle.suggestion) }
+    const message = toSingleLine(`${appId} gets no offers: ${obstacle.message}`)
+    return { appId, message, suggestion: toSingleLine(obstacle.suggestion) }
   })
 }
 
@@ -63,7 +65,7 @@ async function askAllocator(ctx: ClusterContext, appIds: readonly string[]): Pro
 export async function explainWaitingDeployments(
   ctx: ClusterContext,
   deployments: readonly MarathonDeployment[],
-): Promise<readonly { readonly id: string; readonly waitReason: string; readonly suggestion?: string }[]> {
+): Promise<readonly WaitingDeployment[]> {
   const [withoutOffers, ofMarathon] = await Promise.all([
     findAppsWithoutOffers(ctx, deployments.flatMap(listAffectedIds)),
     findMarathonLeader(ctx).then(
@@ -74,6 +76,6 @@ export async function explainWaitingDeployments(
   return deployments.flatMap(deployment => {
     const app = withoutOffers.find(({ appId }) => listAffectedIds(deployment).includes(appId))
     if (!app) return ofMarathon.filter(({ id }) => id === deployment.id)
-    return [{ id: deployment.id, waitReason: app.why, suggestion: app.suggestion }]
+    return [{ id: deployment.id, message: app.message, suggestion: app.suggestion }]
   })
 }

@@ -1,6 +1,7 @@
 // Finds running agents that Mesos refuses, because they were marked gone or their identity changed.
 
 import { OperationError } from '../../../base/errors.ts'
+import type { Problem } from '../../../base/findings.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
@@ -16,9 +17,8 @@ import { diagnoseRejectedAgentScript, parseRejectedAgentDiagnosis } from '../../
 import { runAsRootOnNode } from '../nodes/node.ts'
 import { getMesosLeaderClient } from './mesos-leader.ts'
 
-export interface RefusedAgent {
+export interface RefusedAgent extends Problem {
   readonly node: NodeName
-  readonly why: string
   /** A suggestion for getting the agent to join again. */
   readonly suggestion: Suggestion
 }
@@ -58,13 +58,13 @@ export async function findRefusedAgents(
     if (disk && goneAgent) {
       const markedGoneReason = `Mesos refuses ${node}: its id ${sanitizeName(goneAgent.id)} was marked gone at ${goneAgent.since.slice(0, 16)}Z`
       const suggestion = suggest`let it join with a new id:  ${buildSudoExecCommand([node], shell`rm ${disk.latestLink}`)}`
-      return [{ node, why: markedGoneReason, suggestion }]
+      return [{ node, message: markedGoneReason, suggestion }]
     }
     if (disk?.refusal === undefined) return []
     const mayBeResourceChange = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
     const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResourceChange && agentSettingsFiles.resources)
     const undoChangeSuggestion = suggest`on ${node}, undo that change:  sudo vi ${files}`
-    return [{ node, why: `${node} does not start: "${disk.refusal}"`, suggestion: undoChangeSuggestion }]
+    return [{ node, message: `${node} does not start: "${disk.refusal}"`, suggestion: undoChangeSuggestion }]
   })
 }
 

@@ -255,7 +255,7 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, run
       return {
         message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
         suggestion: suggestion
-          ? suggest`${suggestion[0]}:  ${buildSudoExecCommand(getUniqueNodes(folderProblems.filter(otherProblem => String(otherProblem.suggestion?.[1]) === String(suggestion[1]))), suggestion[1])}`
+          ? suggest`${suggestion.words}:  ${buildSudoExecCommand(getUniqueNodes(folderProblems.filter(otherProblem => String(otherProblem.suggestion?.command) === String(suggestion.command))), suggestion.command)}`
           : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
       }
     },

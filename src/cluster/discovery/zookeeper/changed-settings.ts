@@ -1,8 +1,9 @@
 // Says where the settings on the members' disks differ from the cluster file. Only commands that read go on then.
 
 import { refusedError } from '../../../base/errors.ts'
+import type { ProblemWithSuggestions } from '../../../base/findings.ts'
 import { formatFullList } from '../../../base/text/format.ts'
-import { prefixSuggestion, type Suggestion, suggest } from '../../../base/text/suggestion.ts'
+import { prefixSuggestion, suggest } from '../../../base/text/suggestion.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -12,9 +13,7 @@ import { describeSettingsDifference, suggestRenewingMembers } from '../../ensemb
 import { findMemberFault } from '../../ensemble/member-faults.ts'
 import { isStray } from './stray-members.ts'
 
-export interface ChangedSettings {
-  readonly summary: string
-  readonly suggestions: readonly Suggestion[]
+export interface ChangedSettings extends ProblemWithSuggestions {
   /** True if a member has lost its id or its peers, which nobody means to do. */
   readonly isFault?: true
 }
@@ -28,7 +27,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   })
   if (faults[0])
     return {
-      summary: summarize(faults.map(({ name, reason }) => [name, reason])),
+      message: summarize(faults.map(({ name, message }) => [name, message])),
       suggestions: [faults[0].suggestion, suggest`then look again:  dcosctl status`],
       isFault: true,
     }
@@ -39,7 +38,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   })
   const [firstChangedMember] = changedMembers
   if (!firstChangedMember) return undefined
-  const summary = summarize(changedMembers.map(({ member, difference }) => [member.name, difference]))
+  const message = summarize(changedMembers.map(({ member, difference }) => [member.name, difference]))
   const applyByRestartHint = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChangedMember.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
@@ -47,9 +46,9 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   )
   const undoHint = `or undo the edit of ${firstChangedMember.setup?.config}`
   // The list of a container is not dcosctl's to change.
-  if (firstChangedMember.member.container) return { summary, suggestions: [renewHint, undoHint] }
-  if (!firstChangedMember.setup?.pendingEdit) return { summary, suggestions: [applyByRestartHint, renewHint, undoHint] }
-  return { summary, suggestions: [renewHint, `${undoHint}; \`dcosctl node configure\` can move the data for you`] }
+  if (firstChangedMember.member.container) return { message, suggestions: [renewHint, undoHint] }
+  if (!firstChangedMember.setup?.pendingEdit) return { message, suggestions: [applyByRestartHint, renewHint, undoHint] }
+  return { message, suggestions: [renewHint, `${undoHint}; \`dcosctl node configure\` can move the data for you`] }
 }
 
 const summarize = (differences: readonly (readonly [name: string, text: string])[]): string =>
@@ -71,8 +70,8 @@ function findMemberOfMajority({ file: { members = [] }, setupAtLogin }: ClusterC
   return groups[0]?.[1][0]?.member
 }
 
-export const formatChangedSettings = ({ summary, isFault }: ChangedSettings): string =>
-  `${isFault ? "ZooKeeper's settings are wrong" : "The cluster file is out of date, or ZooKeeper's settings were edited by mistake"}. On ${summary}.`
+export const formatChangedSettings = ({ message, isFault }: ChangedSettings): string =>
+  `${isFault ? "ZooKeeper's settings are wrong" : "The cluster file is out of date, or ZooKeeper's settings were edited by mistake"}. On ${message}.`
 
 /**
  * Refuses to restart a server that was seen with a tree of its own: it would take that into the ensemble.

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path/posix'
 import { refusedError } from '../../../base/errors.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterFile, EnsembleMember } from '../../config/schema.ts'
@@ -55,7 +56,7 @@ export const anonymousVolumesRisk = 'anonymous-volumes'
  */
 export function assessLooseData(
   members: readonly (readonly [EnsembleMember, ZookeeperSetup])[],
-): { readonly nodes: readonly string[]; readonly message: string; readonly suggestion: Suggestion } | undefined {
+): (ActionableProblem & { readonly nodes: readonly string[] }) | undefined {
   const find = (kind: 'none' | 'anonymous') => {
     const loose = members.filter(([, setup]) => listLooseFolders(setup, kind).length > 0)
     const [suggestion] = loose.flatMap(([member, setup]) => suggestMovingToBindMounts(member, setup) ?? [])

@@ -71,7 +71,7 @@ export const agentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const isRefusedOrLost = (agentName: NodeName) =>
     refused.some(({ node }) => node === agentName) || lost.some(lostAgent => getNodeName(lostAgent) === agentName)
   const missing = inactiveNames.filter(agentName => !isRefusedOrLost(agentName))
-  const problemMessages = refused.map(({ why }) => why)
+  const problemMessages = refused.map(({ message }) => message)
   if (missing.length > 0) problemMessages.push(`${formatShortList(missing)} not active`)
   if (lost.length > 0) problemMessages.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
   else if (unidentifiedLostCount > 0) problemMessages.push(`${unidentifiedLostCount} unreachable`)

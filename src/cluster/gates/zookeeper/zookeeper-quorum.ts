@@ -39,7 +39,7 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
         const errorRemedy = isServerStateUnknown ? findErrorSuggestion(error) : undefined
         return {
           name: serverName,
-          reason: errorMessage(error),
+          message: errorMessage(error),
           isUnknown: isServerStateUnknown,
           suggestion: errorRemedy,
         }
@@ -71,7 +71,7 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return passVerdict(`${masters.join(', ')} in the quorum; the leader is another server`, expected)
-  const outOfQuorumProblems = out.map(({ name, reason: errorText, isUnknown }) => ({
+  const outOfQuorumProblems = out.map(({ name, message: errorText, isUnknown }) => ({
     node: name,
     message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${errorText ? ` (${errorText})` : ''}`,
   }))

@@ -2,6 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../../base/errors.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { shellQuoteIfNeeded } from '../../../base/text/shell-quote.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import { TooManyDeploymentsError } from '../../../clients/marathon/begin-deployment.ts'
@@ -30,10 +31,10 @@ export const retryOnDeploymentLimit = <A extends { readonly type: string; readon
       } catch (error) {
         if (!(error instanceof TooManyDeploymentsError)) throw error
       }
-      const { state, suggestion: adviceText } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
-      if (performance.now() - startedAtMs > action.within * 1000) throw new OperationError(`${state}. ${adviceText}`)
-      if (state !== lastLimitMessage) stepContext.log(state)
-      lastLimitMessage = state
+      const { message, suggestion } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
+      if (performance.now() - startedAtMs > action.within * 1000) throw new OperationError(`${message}. ${suggestion}`)
+      if (message !== lastLimitMessage) stepContext.log(message)
+      lastLimitMessage = message
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
       const probeResult = await wrappedHandler.probe(action, ctx, stepContext)
       if (typeof probeResult === 'object') throw new OperationError(probeResult.unclear)
@@ -41,12 +42,12 @@ export const retryOnDeploymentLimit = <A extends { readonly type: string; readon
   },
 })
 
-async function describeDeploymentLimit(marathonClient: HttpService) {
+async function describeDeploymentLimit(marathonClient: HttpService): Promise<ActionableProblem> {
   const deployments = await fetchDeployments(marathonClient)
   const waitingDeployments = await findWaitingDeployments(marathonClient, deployments)
   const waitReasonsText = formatDeploymentWaitReasons(waitingDeployments)
   return {
-    state: `Marathon runs ${deployments.length} deployments and allows no more${waitReasonsText}`,
+    message: `Marathon runs ${deployments.length} deployments and allows no more${waitReasonsText}`,
     // Suggest --stop, because at its limit Marathon refuses rollbacks too.
     suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waitingDeployments[0] ?? deployments[0])?.id ?? 'ID')}\``,
   }

@@ -72,7 +72,7 @@ export async function waitForAppDeployments(
 async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
   const awaitedDeployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
-  return (await explainWaitingDeployments(ctx, awaitedDeployments)).map(({ waitReason }) => waitReason)
+  return (await explainWaitingDeployments(ctx, awaitedDeployments)).map(({ message }) => message)
 }
 
 const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>

@@ -2,8 +2,9 @@
 
 import { z } from 'zod'
 import { OperationError } from '../../../base/errors.ts'
+import type { ActionableProblem } from '../../../base/findings.ts'
 import { formatShortList } from '../../../base/text/format.ts'
-import { type ShellCommand, type Suggestion, shell, suggest } from '../../../base/text/suggestion.ts'
+import { type ShellCommand, shell, suggest } from '../../../base/text/suggestion.ts'
 import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../../clients/http/service.ts'
 import { fetchCurrentDefinition, fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../../cluster/context/cluster-context.ts'
@@ -18,12 +19,10 @@ const servicePlanSchema = z.object({
   phases: z.array(z.object({ steps: z.array(z.object({ name: z.string(), status: z.string() })) })),
 })
 
-export interface IncompletePlan {
+export interface IncompletePlan extends ActionableProblem {
   readonly name: 'deploy' | 'recovery'
   readonly hasErrors: boolean
   readonly completeSteps: number
-  readonly message: string
-  readonly suggestion: Suggestion
 }
 
 /** Asks the scheduler that this app runs. @throws OperationError if that can't be asked */

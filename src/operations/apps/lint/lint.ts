@@ -1,7 +1,7 @@
 // Checks app definitions against the rules.
 
 import { usageError } from '../../../base/errors.ts'
-import type { Severity } from '../../../base/findings.ts'
+import type { Problem, Severity } from '../../../base/findings.ts'
 import { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import { type DocumentWithSourcePositions, formatValuePath } from '../../../formats/located-text.ts'
 import { findDefinitions } from '../definitions.ts'
@@ -15,7 +15,7 @@ import { validationIssueToLintProblem } from './rules/marathon.ts'
 import { normalizeAppOrPod } from './workload.ts'
 
 /** One finding, as `--json` prints it. Scripts rely on the field names. */
-export interface LintFinding {
+export interface LintFinding extends Problem {
   readonly rule: string
   readonly severity: Severity
   readonly app: string

@@ -1,15 +1,14 @@
 // Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
-import type { Severity } from '../../../base/findings.ts'
+import type { Problem, Severity } from '../../../base/findings.ts'
 import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'
 import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 import type { LintFix } from './fix.ts'
 import type { NormalizedAppOrPod } from './workload.ts'
 
-export interface LintProblem {
+export interface LintProblem extends Problem {
   readonly field: DefinitionValueWithPath
-  readonly message: string
   /** The suggested fix. It is printed after an arrow, so it has no full stop. */
   readonly suggestion: string
   /** The edits that `--fix` makes. Marathon must see the same app afterwards, or it would restart it. */

@@ -44,7 +44,6 @@ async function describeNewFolders(ctx: ClusterContext, { node, move }: MemberCha
       fetchNextBoot(ctx, node, { dataDir, logDir: dataLogDir }).catch(() => undefined),
     ),
   )
-  return (
-    planned?.problem !== undefined && planned.problem !== now?.problem && `a reboot is not safe: ${planned.problem}`
-  )
+  const message = planned?.problem?.message
+  return message !== undefined && message !== now?.problem?.message && `a reboot is not safe: ${message}`
 }

@@ -2,9 +2,10 @@
 
 import type { CommandReport } from '../../../base/command-report.ts'
 import { DcosctlError } from '../../../base/errors.ts'
+import type { Problem } from '../../../base/findings.ts'
 import { redactUrl } from '../../../base/redact-url.ts'
 import { formatCount, formatShortList } from '../../../base/text/format.ts'
-import { type Suggestion, suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
+import { suggest, uniqueSuggestions } from '../../../base/text/suggestion.ts'
 import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
@@ -14,15 +15,13 @@ import { collapseNameRanges } from '../../../plan/ranges.ts'
 import type { NodeName, PartId, PlanPart } from '../../../plan/types.ts'
 import type { ScriptFlags } from '../find-script.ts'
 
-interface Problem {
+interface RehearsalProblem extends Problem {
   readonly part: PartId
   /** Null if the problem is not about a single node. */
   readonly node: NodeName | null
-  readonly message: string
-  readonly suggestion: Suggestion | null
 }
 
-function findProblems(runState: RunState): readonly Problem[] {
+function findProblems(runState: RunState): readonly RehearsalProblem[] {
   return runState.plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(planPart =>
@@ -36,12 +35,12 @@ function collectProblems(
   planParts: readonly PlanPart[],
   node: NodeName | null,
   { steps: stepStates, gates }: RunState,
-): readonly Problem[] {
-  const problems: Problem[] = []
+): readonly RehearsalProblem[] {
+  const problems: RehearsalProblem[] = []
   visitParts(planParts, {
     step({ id: stepId }) {
       const stepState = stepStates.get(stepId)
-      if (stepState?.is === 'failed') problems.push({ part: stepId, node, message: stepState.error, suggestion: null })
+      if (stepState?.is === 'failed') problems.push({ part: stepId, node, message: stepState.error })
     },
     gate({ id: gateId, title }) {
       const { is, verdict } = gates.get(gateId) ?? {}
@@ -52,7 +51,7 @@ function collectProblems(
         part: gateId,
         node,
         message: node ? verdict.observed : `"${title}" fails: ${verdict.observed}`,
-        suggestion: suggestion ?? null,
+        suggestion,
       })
     },
   })
@@ -60,9 +59,11 @@ function collectProblems(
 }
 
 /** Formats the problems, merging the same problem on many nodes into one line. */
-function formatProblems(problems: readonly Problem[]): readonly string[] {
-  const toMaskedMessage = ({ node, message: says }: Problem) =>
-    node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, messageWord => (messageWord === node ? 'NODE' : messageWord)) : says
+function formatProblems(problems: readonly RehearsalProblem[]): readonly string[] {
+  const toMaskedMessage = ({ node, message }: RehearsalProblem) =>
+    node
+      ? message.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, messageWord => (messageWord === node ? 'NODE' : messageWord))
+      : message
   return [...Map.groupBy(problems, toMaskedMessage)].map(([maskedMessage, problemsWithMessage]) => {
     const affectedNodes = problemsWithMessage.flatMap(({ node }) => node ?? [])
     const message =
@@ -73,10 +74,12 @@ function formatProblems(problems: readonly Problem[]): readonly string[] {
   })
 }
 
+const toProblemJson = (problem: RehearsalProblem) => ({ ...problem, suggestion: problem.suggestion ?? null })
+
 export interface RehearsalResult {
   readonly run: string
   readonly status: 'finished' | 'failed'
-  readonly problems: readonly Problem[]
+  readonly problems: readonly ReturnType<typeof toProblemJson>[]
 }
 
 /** Names the script as the operator has. A URL with a secret in it is not repeated. */
@@ -94,7 +97,7 @@ export function reportRehearsal(runState: RunState, flags: ScriptFlags): Command
     const successText = `The rehearsal found no problem on ${formatCount(runState.steps.size, 'node')}. Run ${runName}.`
     return {
       text: [...wrapText(successText, defaultWrapColumns), ...notes].join('\n'),
-      json: { run: runName, status: 'finished', problems },
+      json: { run: runName, status: 'finished', problems: problems.map(toProblemJson) },
       error: undefined,
     }
   }
@@ -103,7 +106,7 @@ export function reportRehearsal(runState: RunState, flags: ScriptFlags): Command
     text: [`The rehearsal found ${formatCount(lines.length, 'problem')}:`, ...formatBulletPoints(lines), ...notes].join(
       '\n',
     ),
-    json: { run: runName, status: 'failed', problems },
+    json: { run: runName, status: 'failed', problems: problems.map(toProblemJson) },
     error: new DcosctlError('CHECK_FAILED', {
       what: `${plan.cluster.name} is not ready for an upgrade.`,
       state: 'Nothing was stopped or installed.',

@@ -14,7 +14,7 @@ async function explain(recording: string, changes: Partial<OfferRequest> = {}, r
     request: async ({ path }) => ({ status: 200, headers: {}, body: read(path) }),
   }
   const request = { frameworkId: 'F', role: 'slave_public', needs: { cpus: 0.1, mem: 64 }, ...changes }
-  return findOfferObstacle(request, await fetchRoles(leader), await fetchStateSummary(leader))?.reason
+  return findOfferObstacle(request, await fetchRoles(leader), await fetchStateSummary(leader))?.message
 }
 
 test.each([
@@ -70,7 +70,7 @@ describe('with 4 free CPUs, all of them guaranteed to another role', () => {
       { frameworkId: 'F', role: 'web', acceptedRoles, needs: { cpus: 1 } },
       [{ name: 'batch', frameworks: [], guarantee: { cpus: 4 }, limit: {}, consumed: {} }],
       { listAgents: () => [agent(4), other], listOffers: () => [] },
-    )?.reason
+    )?.message
 
   test('the CPUs of a drained agent count towards the guarantee', () => {
     expect(explainWith(agent(8, { isDeactivated: true }))).toBeUndefined()

@@ -33,7 +33,7 @@ function judge(jobs: readonly string[], files: Record<string, string>, bootEnd =
   const layout = { services: 'own/own/1', others: '', workDir: '', dataDir: '', logDir: '', peerNames: 'zk2' }
   const lines = parseKeyValues(run(withVariables(script, layout)).replaceAll(root, ''))
   expect(lines.getValue('complete')).toBe('yes')
-  return judgeNextBoot(lines, suggestMovingData, [toPeer]).problem
+  return judgeNextBoot(lines, suggestMovingData, [toPeer]).problem?.message
 }
 
 test('names that the boot has added after cloud-init, but not those that were added later', () => {

@@ -54,7 +54,7 @@ function openNode(folders: Readonly<Record<string, string>>) {
         ]
       })
       write('dump', [...dump, 'Action: own.service -> start', ''].join('\n'))
-      return judgeNextBoot(ask(nextBootScript, mounts), suggestMovingData, []).problem
+      return judgeNextBoot(ask(nextBootScript, mounts), suggestMovingData, []).problem?.message
     },
     listWhatMatters: (before: readonly string[], after: readonly string[]) =>
       compareMachineStates(

@@ -118,7 +118,7 @@ describe('the next boot', () => {
     ['a missing disk with nofail', fstab('old.mount', 'missing', 'Wants')],
     ['a dataset of ZFS', ['data=zfs /srv srv.mount /srv/data']],
   ])('brings %s', (_, lines) => {
-    expect(judge(...lines)).toEqual({ problem: undefined, suggestion: undefined, warning: undefined })
+    expect(judge(...lines)).toEqual({ problem: undefined, warning: undefined })
   })
 
   test.each([
@@ -150,12 +150,12 @@ describe('the next boot', () => {
       '/srv is bound from /dev/sdb, whose disk a boot would not mount',
     ],
     [fstab('old.mount', 'missing'), 'its boot needs /dev/sdb for old.mount, and that does not exist'],
-  ])('fails with %j', (lines, problem) => {
-    expect(judge(...lines)).toMatchObject({ problem, suggestion: expect.anything() })
+  ])('fails with %j', (lines, message) => {
+    expect(judge(...lines).problem).toMatchObject({ message, suggestion: expect.anything() })
   })
 
   test('the advice unmasks a masked service, which systemd refuses to enable', () => {
-    expect(judge('needs=ssh.service', 'needs=zk.service', 'not-loaded=ssh.service').suggestion).toBe(
+    expect(judge('needs=ssh.service', 'needs=zk.service', 'not-loaded=ssh.service').problem?.suggestion).toBe(
       'run `systemctl unmask ssh; systemctl enable ssh; systemctl enable zk` there',
     )
   })
@@ -164,7 +164,7 @@ describe('the next boot', () => {
     [[], 'systemctl enable dcos.target'],
     [['job=dcos.target'], 'systemctl add-wants dcos.target dcos-marathon'],
   ])('a unit of DC/OS with %j needs %s', (jobs, command) => {
-    expect(judge('needs=dcos-marathon.service', ...jobs).suggestion).toBe(`run \`${command}\` there`)
+    expect(judge('needs=dcos-marathon.service', ...jobs).problem?.suggestion).toBe(`run \`${command}\` there`)
   })
 
   test.each([

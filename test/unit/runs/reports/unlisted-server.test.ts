@@ -19,7 +19,7 @@ const after = (start: string, file: string) =>
 test('it is named from its start until the cluster file has it', () => {
   expect(after('not-started', 'not-started')).toEqual([])
   expect(after('started', 'not-started')).toMatchObject([
-    { state: expect.stringContaining('may run on zk4'), suggestion: expect.stringContaining('version-2') },
+    { message: expect.stringContaining('may run on zk4'), suggestion: expect.stringContaining('version-2') },
   ])
   expect(after('finished', 'finished')).toEqual([])
 })

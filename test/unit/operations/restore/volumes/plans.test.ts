@@ -75,7 +75,7 @@ describe('on a real server', unless(ensembleUnavailable), () => {
     const run = runOf(withoutSample(plan), '2026-11-21T030000Z-0001')
     expect(await run.start(open())).toMatchObject({ run: 'finished' })
     expect(holder.deactivated).toBe(true)
-    expect(listUnfinishedWork(run.state())).toMatchObject([{ state: expect.stringContaining('stays deactivated') }])
+    expect(listUnfinishedWork(run.state())).toMatchObject([{ message: expect.stringContaining('stays deactivated') }])
 
     const planUndo = (options = {}) =>
       planUndoOfRestore(open(), { state: run.state(), startedAt: new Date().toISOString() }, options)
