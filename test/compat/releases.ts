@@ -14,6 +14,9 @@ export const releases = readdirSync(releasesFolder, { withFileTypes: true })
   .filter(entry => entry.isDirectory())
   .map(({ name }) => name)
 
+/** 0.1.0 and 0.10.0. Every run of the extended suite finishes all their killed runs. */
+export const oldestAndNewest: readonly string[] = ['1bc8f62', 'b1539d56']
+
 const archiveOf = (release: string, site: Site): string => join(releasesFolder, release, `${site}.tar.zst`)
 
 /** Every control host of every release. */

@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // Backups of a cluster that is being written to, into S3 and into a directory: complete, true, and readable without dcosctl.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,6 +16,7 @@ import { repository } from '../../lab/paths.ts'
 import { key, levelView } from '../../unit/formats/replicated-log/mesos-writer.ts'
 import { znodeLines, znodesIn } from '../../unit/formats/zookeeper/printed.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
+import { chooseOne } from '../../utils/sampling.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from '../helpers/operator.ts'
 import { startZookeeperOn } from '../helpers/scratch-zookeeper.ts'
@@ -24,6 +26,8 @@ const why = labUnavailable()
 
 const kinds = ['S3', 'a directory'] as const
 type Kind = (typeof kinds)[number]
+/** For tests of what is inside the objects, which does not depend on the store. */
+const eitherKind = chooseOne(kinds)
 
 interface Taken {
   readonly ended: { readonly exit: number; readonly stdout: string; readonly stderr: string }
@@ -147,7 +151,7 @@ describe('backups under 500 writes a second', unless(why), () => {
     }
   })
 
-  test.for(kinds)(
+  test.for(eitherKind)(
     'both replicated logs copied into %s open in a real LevelDB, with what the manifest says',
     async kind => {
       const into = join(root, `logs in ${kind}`)
@@ -163,7 +167,7 @@ describe('backups under 500 writes a second', unless(why), () => {
     },
   )
 
-  test.for(kinds)('what was acknowledged before the backup into %s began is in it', async kind => {
+  test.for(eitherKind)('what was acknowledged before the backup into %s began is in it', async kind => {
     const znodes = await znodesIn(await inspected(kind))
     const { acknowledged } = at(writing.notes(), Date.parse(takenInto(kind).manifest.started))
     const lastRound = Math.floor((acknowledged - 1) / 4)
@@ -172,7 +176,7 @@ describe('backups under 500 writes a second', unless(why), () => {
     expect(lost).toEqual([])
   })
 
-  test.for(kinds)(
+  test.for(eitherKind)(
     'a real ZooKeeper server started on the files from %s holds exactly the claimed znodes',
     async kind => {
       const { exactAt } = zookeeperContent.parse(contentOf(kind, 'zookeeper/'))

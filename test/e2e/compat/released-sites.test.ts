@@ -11,7 +11,7 @@ import { createRecorder } from '../../compat/record/recorder.ts'
 import { backUpWithDatabases, killRecovery } from '../../compat/record/recovery.ts'
 import { setUpRollout, upgradeTo } from '../../compat/record/rollout.ts'
 import { releasedDcosctl, releaseUnavailable } from '../../compat/released-dcosctl.ts'
-import { releasedSites } from '../../compat/releases.ts'
+import { oldestAndNewest, releasedSites } from '../../compat/releases.ts'
 import type { Site } from '../../compat/sites.ts'
 import { archivesUnavailable, ensureArchive } from '../../lab/archive/archive.ts'
 import { databasesMissing } from '../../lab/cockroach-program.ts'
@@ -23,7 +23,7 @@ import { create, remove } from '../../lab/load/writer.ts'
 import { imageCommit } from '../../lab/services/packages.ts'
 import { newestVersion } from '../../lab/services/upgrade-script-path.ts'
 import { unless } from '../../utils/needs.ts'
-import { choosePairs } from '../../utils/sampling.ts'
+import { chooseOne, chooseOnly } from '../../utils/sampling.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { genconf, installerPath, setUpBootstrapHost } from '../helpers/bootstrap-host.ts'
 import { onNode, versionOn } from '../helpers/lab-cluster.ts'
@@ -56,19 +56,25 @@ async function openSite(release: string, options: LabOptions) {
 
 interface Case {
   readonly title: string
+  readonly hasKilledRun?: boolean
   readonly unavailable?: string | undefined
   run(release: string): Promise<void>
 }
 
-/** Combines the cases with the releases that have the site. */
+/** Tries each case with one of the releases that have the site. */
 function testReleasesWith(site: Site, cases: readonly Case[]): void {
-  for (const [release, each] of choosePairs(releasesWith(site), cases))
-    test(`what ${release} began: ${each.title}`, needing(each.unavailable), () => each.run(release))
+  const releases = releasesWith(site)
+  const withKilledRuns = chooseOnly(releases, release => oldestAndNewest.includes(release))
+
+  for (const each of cases)
+    for (const release of each.hasKilledRun ? withKilledRuns : chooseOne(releases))
+      test(`what ${release} began: ${each.title}`, needing(each.unavailable), () => each.run(release))
 }
 
 testReleasesWith('maintenance', [
   {
     title: 'a killed preparation, and a saved upgrade with its bundle',
+    hasKilledRun: true,
     async run(release) {
       const { lab, host, file, type, killAt, untilHealthy } = await openSite(release, { masters: 1, agents: 1 })
       const bootstrap = await setUpBootstrapHost(lab)
@@ -146,6 +152,7 @@ testReleasesWith('maintenance', [
 testReleasesWith('rollout', [
   {
     title: "an ensemble's saved upgrade, a killed one, and the rollback of one that has paused",
+    hasKilledRun: true,
     unavailable: archivesUnavailable('3.8.6', '3.9.5'),
     async run(release) {
       const { lab, host, recorder, type, killAt } = await openSite(release, { hosts: 3 })
@@ -195,6 +202,7 @@ testReleasesWith('rollout', [
   },
   {
     title: 'a killed recovery',
+    hasKilledRun: true,
     unavailable: databasesMissing(),
     async run(release) {
       const { lab, host, recorder, type } = await openSite(release, { masters: 1, agents: 1, databases: true })

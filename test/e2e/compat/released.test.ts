@@ -9,19 +9,22 @@ import { afterAll, beforeAll, beforeEach, describe, expect, inject, onTestFinish
 import { stringify } from 'yaml'
 import { type ControlHost, clusterFile, controlHost } from '../../compat/control-host.ts'
 import { releasedDcosctl, releaseUnavailable } from '../../compat/released-dcosctl.ts'
-import { hasUnsignedBackups, releases } from '../../compat/releases.ts'
+import { hasUnsignedBackups, oldestAndNewest, releases } from '../../compat/releases.ts'
 import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { untilComplete } from '../../lab/workstation.ts'
 import { unless } from '../../utils/needs.ts'
-import { choosePartners } from '../../utils/sampling.ts'
+import { chooseOne, chooseOnly } from '../../utils/sampling.ts'
 import { swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 
 const everyNight = '0 2 * * *'
 
 const unavailable = labUnavailable({ s3: false }) ?? releases.map(releaseUnavailable).find(why => why !== undefined)
 
-describe.each(releases)('what %s began', unless(unavailable), release => {
+const withKilledRuns = chooseOnly(releases, release => oldestAndNewest.includes(release))
+const withSavedPlans = chooseOne(releases)
+
+describe.each([...new Set([...withKilledRuns, ...withSavedPlans])])('what %s began', unless(unavailable), release => {
   let lab: Lab
   let host: ControlHost
   const dir = mkdtempSync(join(tmpdir(), 'dcosctl-released-'))
@@ -138,5 +141,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     },
   }
 
-  for (const [title, run] of choosePartners(release, releases, Object.entries(cases))) test(title, run)
+  for (const [title, run] of Object.entries(cases)) {
+    const chosenReleases = run === cases['saved plans are run'] ? withSavedPlans : withKilledRuns
+    if (chosenReleases.includes(release)) test(title, run)
+  }
 })

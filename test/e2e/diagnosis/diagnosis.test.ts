@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // `status` names the cause of outages, also beside a paused upgrade; and a pause explains itself.
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,6 +10,7 @@ import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { optional, unless } from '../../utils/needs.ts'
+import { chooseShare } from '../../utils/sampling.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import { agentsOf, leadersOf, mastersOf, onNode, swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf } from '../helpers/operator.ts'
@@ -166,7 +168,7 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     await expectPause('run resume --override agents/a1/attributes-kept --reason test', agent)
   })
 
-  test.each(outages)('beside the paused upgrade: $name', outage => diagnose(outage))
+  test.each(chooseShare(outages, 3))('beside the paused upgrade: $name', outage => diagnose(outage))
 
   test('beside the paused upgrade: an agent was left down after its maintenance', leaveAgentInMaintenance)
 

@@ -1,5 +1,6 @@
 // @module-tag extended
 // @module-tag long
+// @module-tag rounds
 // Nights around an upgrade, each on a fresh cluster: solved by typing only what dcosctl suggests. See `spendNight`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,9 +9,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { type Lab, labUnavailable, labUp } from '../../lab/lab.ts'
 import { untilComplete } from '../../lab/workstation.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
+import { chooseOne } from '../../utils/sampling.ts'
 import { agentsOf, mastersOf, swapTakes } from '../helpers/lab-cluster.ts'
 import { keepTranscript, nightOf, sceneOf, untilHealthy } from '../helpers/scene.ts'
-import { upgradeIncidents } from '../helpers/upgrade-incidents.ts'
+import { upgradeIncidentsByKind } from '../helpers/upgrade-incidents.ts'
 
 const why = notInstalled(['tmux']) ?? labUnavailable({ s3: false })
 
@@ -28,7 +30,7 @@ describe('nights around an upgrade', unless(why), () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  test.each(upgradeIncidents)('$name', async incident => {
+  test.each(Object.values(upgradeIncidentsByKind).flatMap(chooseOne))('$name', async incident => {
     if (isUsed) await lab.reset()
     isUsed = true
     swapTakes(lab, 1, [...mastersOf(lab), ...agentsOf(lab)])

@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // Real ensembles that look healthy and would fail at the next election, or look broken and are healthy.
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import { labUnavailable } from '../../lab/lab.ts'
 import { ensureJarsForTls } from '../../lab/zookeeper-releases.ts'
 import { makeCertificate } from '../../utils/certificates.ts'
 import { unless } from '../../utils/needs.ts'
+import { chooseOne } from '../../utils/sampling.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { openSite } from '../helpers/ensemble-site.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
@@ -112,8 +114,10 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
   })
 
   test.for([
-    { version: '3.4.14', secured: 'SASL' },
-    { version: '3.8.6', secured: 'SASL' },
+    ...chooseOne([
+      { version: '3.4.14', secured: 'SASL' },
+      { version: '3.8.6', secured: 'SASL' },
+    ] as const),
     { version: '3.9.5', secured: 'TLS' },
   ] as const)('of $version with $secured between its members is not harmed by probes', async each => {
     const { lab, ensemble, onAll, type, restartWith, installCertificates } = await start({ version: each.version })

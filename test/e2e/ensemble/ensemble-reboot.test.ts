@@ -1,6 +1,8 @@
 // @module-tag extended
 // Faults that show only at the next boot. The real systemd says what that would do.
+import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { parseDocument } from 'yaml'
 import { type Ensemble, startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
@@ -28,6 +30,15 @@ describe('a reboot of a member', unless(labUnavailable({ s3: false })), () => {
     operator = await site.operatorFor('zk1')
   })
   afterAll(() => site?.close())
+
+  /** For one test, whose gate can never pass and whose run is abandoned. */
+  function shortenPatience(): void {
+    const before = readFileSync(operator.configPath, 'utf8')
+    const file = parseDocument(before)
+    file.setIn(['patience', 'cluster', 'within'], '2s')
+    writeFileSync(operator.configPath, String(file))
+    onTestFinished(() => writeFileSync(operator.configPath, before))
+  }
 
   // Nobody runs daemon-reload.
   test.each([
@@ -63,6 +74,7 @@ describe('a reboot of a member', unless(labUnavailable({ s3: false })), () => {
  sed -i /gone/d /etc/fstab; systemctl enable zookeeper`)
       await operator.dcosctl(abandon)
     })
+    shortenPatience()
     await onZk2(plant)
 
     expect(unwrap(await expectExit(operator, 20, reboot))).toContain(says)

@@ -27,6 +27,11 @@ const momentsOfSwap = [
   { name: 'the checks afterwards', mark: event('step-finished', 'swap/start') },
 ]
 
+const otherMachines = [
+  { what: 'myid', files: '/var/lib/zookeeper/myid', from: '3', to: '2', reason: 'its myid is 2, not 3' },
+  { what: 'members', files: '/opt/zookeeper/conf/zoo.cfg*', from: 'zk2', to: 'zk9', reason: '2=zk9' },
+]
+
 const setups = [
   {
     name: '3.9.5 with a unit',
@@ -136,10 +141,7 @@ describe.for(setups)('$name', unless(labUnavailable({ s3: false })), setup => {
     await expectServed(ensemble, backedUp)
   })
 
-  test.for([
-    { what: 'myid', files: '/var/lib/zookeeper/myid', from: '3', to: '2', reason: 'its myid is 2, not 3' },
-    { what: 'members', files: '/opt/zookeeper/conf/zoo.cfg*', from: 'zk2', to: 'zk9', reason: '2=zk9' },
-  ])(
+  test.for(choosePartners(setup, setups, otherMachines))(
     'a stopped machine with other $what is refused, and the rest keep their data',
     async ({ files, from, to, reason }) => {
       const before = await change()

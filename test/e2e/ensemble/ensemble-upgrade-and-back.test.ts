@@ -1,5 +1,6 @@
 // @module-tag extended
 // @module-tag long
+// @module-tag rounds
 // One ensemble goes from 3.8.6 to 3.9.5, back, and there again while a client counts.
 // Each test goes on where the one before it ended.
 import { copyFileSync } from 'node:fs'
@@ -44,7 +45,7 @@ describe('an ensemble of four layouts', unless(labUnavailable({ s3: false })), (
     await expectRounds(scene.ensemble, scene.counter, '3.9.5')
   })
 
-  test('node restart --members takes the observer first and the leader last', async () => {
+  test('node restart --members takes the observer first and the leader last', { tags: ['endurance'] }, async () => {
     await succeedsAfterTrials(scene.operator, 'node', 'restart', '--members', '--reason', 'a new heap size', ...confirm)
 
     await expectRounds(scene.ensemble, scene.counter, '3.9.5')

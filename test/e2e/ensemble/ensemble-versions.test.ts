@@ -1,5 +1,6 @@
 // @module-tag extended
-// Every version and layout of ZooKeeper is backed up under load and restored. The client's own record is the truth.
+// @module-tag rounds
+// Any version and layout of ZooKeeper is backed up under load and restored. The client's own record is the truth.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
@@ -10,6 +11,7 @@ import { type Load, servedTree, startLoad, writeTo } from '../../lab/load/load.t
 import { differences, queue, top, withoutEphemerals } from '../../lab/load/record.ts'
 import { enqueue, remove } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
+import { chooseShare } from '../../utils/sampling.ts'
 import {
   type Backup,
   expectServed,
@@ -23,7 +25,7 @@ import type { Operator } from '../helpers/operator.ts'
 
 const newMembers = ['zk5', 'zk6', 'zk7']
 
-describe.for(samples)('$name', unless(labUnavailable({ s3: false })), ({ members, layout }) => {
+describe.for(chooseShare(samples, 3))('$name', unless(labUnavailable({ s3: false })), ({ members, layout }) => {
   let site: Site
   let ensemble: Ensemble
   let load: Load

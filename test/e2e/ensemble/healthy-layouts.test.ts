@@ -1,10 +1,12 @@
 // @module-tag extended
+// @module-tag rounds
 // The checks of the next start, boot and election raise no false alarm, however a healthy server is installed.
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { startEnsemble } from '../../lab/ensemble/ensemble.ts'
 import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { unless } from '../../utils/needs.ts'
+import { chooseOne } from '../../utils/sampling.ts'
 import { openSite } from '../helpers/ensemble-site.ts'
 import { expectExit, maintain } from '../helpers/maintenance.ts'
 
@@ -56,8 +58,10 @@ const cases: readonly Case[] = [
   },
 ]
 
+const chosenCases = [reboot, restart].flatMap(command => chooseOne(cases.filter(each => each.command === command)))
+
 describe('healthy members', unless(labUnavailable({ s3: false })), () => {
-  test.for(cases)('$title', async ({ profile, command, shared, exceptions }) => {
+  test.for(chosenCases)('$title', async ({ profile, command, shared, exceptions }) => {
     const site = await openSite(3, { profile })
     onTestFinished(() => site.close())
     await startEnsemble(site.lab, ['zk1', 'zk2', 'zk3'], shared, exceptions)

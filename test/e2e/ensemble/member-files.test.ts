@@ -7,12 +7,15 @@ import { type Lab, labUnavailable } from '../../lab/lab.ts'
 import { servedChildren, startLoad, writeTo } from '../../lab/load/load.ts'
 import { create } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
-import { chooseRounds } from '../../utils/sampling.ts'
+import { chooseOne, chooseRounds } from '../../utils/sampling.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import { abandon, confirm, restart, runToEnd, unwrap } from '../helpers/ensemble-upgrades.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 
-async function open(names: readonly string[], version: '3.4.14' | '3.5.10' | '3.9.5', snapCount = 20_000) {
+const versions = ['3.4.14', '3.5.10', '3.9.5'] as const
+const restartCount = chooseRounds(6, 20)
+
+async function open(names: readonly string[], version: (typeof versions)[number], snapCount = 20_000) {
   const site = await openSite(names.length)
   onTestFinished(() => site.close())
   const ensemble = await startEnsemble(site.lab, names, {
@@ -33,7 +36,7 @@ async function loseFirstLog(lab: Lab, ensemble: Ensemble): Promise<void> {
 }
 
 describe('the files of a member', unless(labUnavailable({ s3: false })), () => {
-  test.for(['3.4.14', '3.5.10', '3.9.5'] as const)('of %s raise no false alarm', { tags: ['long'] }, async version => {
+  test.for(chooseOne(versions))('of %s raise no false alarm', { tags: ['long'] }, async version => {
     const { lab, ensemble, operator } = await open(['zk1', 'zk2', 'zk3'], version)
     const load = await startLoad(ensemble, { outlastsElections: true })
 
@@ -49,12 +52,12 @@ describe('the files of a member', unless(labUnavailable({ s3: false })), () => {
     }
   })
 
-  test('of 3.4 pause none of 20 restarts under load', { tags: ['long'] }, async () => {
+  test(`of 3.4 pause none of ${restartCount} restarts under load`, { tags: ['long'] }, async () => {
     // Without a snapshot, the logs have every election, and the tree is compared before each stop.
     const { ensemble, operator } = await open(['zk1', 'zk2', 'zk3'], '3.4.14', 1_000_000)
     const load = await startLoad(ensemble, { outlastsElections: true })
 
-    for (let restarts = 0; restarts < 20; restarts += ensemble.names.length) {
+    for (let restarts = 0; restarts < restartCount; restarts += ensemble.names.length) {
       await load.untilMore(50)
       expect(await runToEnd(operator, ...restart('--members'))).not.toContain('could not be compared with the tree')
     }
@@ -96,7 +99,7 @@ describe('the files of a member', unless(labUnavailable({ s3: false })), () => {
     for (const name of ensemble.names) expect(await servedChildren(ensemble, name, '/app')).toEqual(['/app/old'])
   })
 
-  test.for(['3.4.14', '3.9.5'] as const)('of a single %s are replaced', async version => {
+  test.for(chooseOne(['3.4.14', '3.9.5'] as const))('of a single %s are replaced', async version => {
     const { lab, ensemble, operator } = await open(['zk1'], version)
     await writeTo(ensemble, create('/app'), create('/app/old'))
     await onNode(lab, 'zk1', 'rm /var/lib/zookeeper/version-2/*')

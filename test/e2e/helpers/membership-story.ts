@@ -1,14 +1,14 @@
 // `node add`, `remove` and `replace` on real servers, while a client counts its writes.
-// Each test goes on where the one before it ended, so each layout has a file of its own.
+// Each test goes on where the one before it ended, so static and dynamic layouts each have a file of their own.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { LayoutOptions } from '../../lab/ensemble/layout.ts'
 import { labUnavailable } from '../../lab/lab.ts'
 import { servedChildren, writeTo } from '../../lab/load/load.ts'
 import { create, remove } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
-import { choosePartners } from '../../utils/sampling.ts'
+import { chooseOne, isInShare } from '../../utils/sampling.ts'
 import { onNode } from './lab-cluster.ts'
-import { disturbances, type MembershipScene, openMembershipScene, superUserSetting } from './membership.ts'
+import { type Disturbance, type MembershipScene, openMembershipScene, superUserSetting } from './membership.ts'
 
 const options = { ...unless(labUnavailable({ s3: false })), timeout: 1_500_000 }
 const wipe = 'systemctl stop zookeeper; rm -r /var/lib/zookeeper'
@@ -24,15 +24,27 @@ const layouts = {
   },
 } satisfies Record<string, LayoutOptions>
 
-export function describeMembershipStory(title: keyof typeof layouts): void {
+type LayoutTitle = keyof typeof layouts
+
+/** Tells the story with one layout and one disturbance. The endurance tests tell it with all, and undisturbed too. */
+export function describeMembershipStory(titles: readonly LayoutTitle[], disturbances: readonly Disturbance[]): void {
+  const stories = titles.flatMap(title => disturbances.map(disturbance => ({ title, disturbance })))
+  for (const { title, disturbance } of chooseOne(stories)) describeStory(title, disturbance)
+  for (const title of titles) describeStory(title, 'undisturbed')
+}
+
+function describeStory(title: LayoutTitle, disturbance: Disturbance): void {
   const usesReconfig = title.endsWith('dynamic')
-  describe.for(choosePartners(title, Object.keys(layouts), disturbances))(`${title}, %s`, options, disturbance => {
-    const hasPowerCuts = disturbance === 'powered off in the middle'
+  const tags = disturbance === 'undisturbed' ? ['endurance'] : []
+  describe(`${title}, ${disturbance}`, { ...options, tags }, () => {
     let scene: MembershipScene
     let members: string[]
+    let changeCount = 0
+    /** Disturbs every third change: one of the three that add or remove, and one of the three that replace. */
     const change = async (line: string) => {
+      const isDisturbed = isInShare(changeCount++, 3)
       await scene.type(0, `${line} --plan`)
-      return scene.change(line, disturbance)
+      return scene.change(line, isDisturbed ? disturbance : 'undisturbed')
     }
     beforeAll(async () => {
       scene = await openMembershipScene(6, 'zk1', layouts[title])
@@ -47,10 +59,10 @@ export function describeMembershipStory(title: keyof typeof layouts): void {
     })
 
     test('from 3 to 5', async () => {
-      await change('node add @zk4 @zk5')
+      const poweredOff = await change('node add @zk4 @zk5')
       const { expiredSessions, stopped } = await scene.expectMembers('zk1 zk2 zk3 zk4 zk5')
       expect(expiredSessions).toBe(0)
-      if (!hasPowerCuts) expect(stopped.includes('zk1')).toBe(!usesReconfig)
+      if (poweredOff.length === 0) expect(stopped.includes('zk1')).toBe(!usesReconfig)
     })
 
     test('from 5 to 3; a removed server keeps its data, and cannot start', async () => {

@@ -26,7 +26,7 @@ export const membershipLayouts = {
 } satisfies Record<string, LayoutOptions>
 
 export const disturbances = ['undisturbed', 'killed at each step', 'powered off in the middle'] as const
-type Disturbance = (typeof disturbances)[number]
+export type Disturbance = (typeof disturbances)[number]
 
 const listChangingActions = ['set-server-list', 'reconfig', 'retire-server']
 

@@ -32,85 +32,93 @@ async function upgradeUntil(signal: 'SIGKILL' | 'SIGINT', { lab }: Scene, at: De
   await until('nobody drives the run', 60, async () => (await holderSession(lab, 'm1')) === 'nobody', 500)
 }
 
-export const upgradeIncidents: readonly Incident[] = [
-  {
-    name: 'a paused upgrade blocks the restore of an app',
-    first: 'dcosctl restore latest --only marathon',
-    async happens(scene) {
-      await scene.desk.type('dcosctl backup')
-      await upgradeUntil('SIGINT', scene, scene.colleague('anas-desk'))
-      // The run pauses as soon as the script has ended, maybe on the master that is asked here.
-      await until('Marathon answers', 60, () => appsNow(scene.lab).catch(() => undefined), 500)
-      await deleteApp(scene.lab, '/shop/web')
+export const upgradeIncidentsByKind: Readonly<Record<string, readonly Incident[]>> = {
+  'another run is in the way': [
+    {
+      name: 'a paused upgrade blocks the restore of an app',
+      first: 'dcosctl restore latest --only marathon',
+      async happens(scene) {
+        await scene.desk.type('dcosctl backup')
+        await upgradeUntil('SIGINT', scene, scene.colleague('anas-desk'))
+        // The run pauses as soon as the script has ended, maybe on the master that is asked here.
+        await until('Marathon answers', 60, () => appsNow(scene.lab).catch(() => undefined), 500)
+        await deleteApp(scene.lab, '/shop/web')
+      },
+      isOver: async ({ lab }) => (await appsNow(lab)).has('/shop/web'),
     },
-    isOver: async ({ lab }) => (await appsNow(lab)).has('/shop/web'),
-  },
-  {
-    name: 'a colleague upgrades at the same time',
-    first: 'dcosctl upgrade',
-    async happens(scene) {
-      // Whether it succeeds is seen on the nodes.
-      void scene
-        .colleague('anas-desk')
-        .type(upgrade, 900)
-        .catch(() => undefined)
-      await until('she has the lock', 60, async () => (await holderSession(scene.lab, 'm1')) !== 'nobody', 500)
+    {
+      name: 'a colleague upgrades at the same time',
+      first: 'dcosctl upgrade',
+      async happens(scene) {
+        // Whether it succeeds is seen on the nodes.
+        void scene
+          .colleague('anas-desk')
+          .type(upgrade, 900)
+          .catch(() => undefined)
+        await until('she has the lock', 60, async () => (await holderSession(scene.lab, 'm1')) !== 'nobody', 500)
+      },
+      isOver: async scene => {
+        const counts = await executionsOfAll(scene.lab, [...mastersOf(scene.lab), ...agentsOf(scene.lab)])
+        return (await isUpgraded(scene)) && Object.values(counts).every(count => count === 1)
+      },
     },
-    isOver: async scene => {
-      const counts = await executionsOfAll(scene.lab, [...mastersOf(scene.lab), ...agentsOf(scene.lab)])
-      return (await isUpgraded(scene)) && Object.values(counts).every(count => count === 1)
+    {
+      name: 'a colleague has paused an upgrade, and you want to upgrade',
+      first: 'dcosctl upgrade',
+      happens: scene => upgradeUntil('SIGINT', scene, scene.colleague('anas-desk')),
+      isOver: isUpgraded,
     },
-  },
-  {
-    name: 'dcosctl has no disk space on a master when it upgrades',
-    first: 'dcosctl upgrade',
-    happens: ({ lab }) => lab.fault('disk-full', 'm2'),
-    asked: [{ words: /free space|what fills/, does: ({ lab }) => lab.fault('disk-full', 'm2', 'off') }],
-    isOver: isUpgraded,
-  },
-  {
-    name: 'an agent reboots in the middle of its upgrade',
-    async happens({ lab, desk }) {
-      swapTakes(lab, 15, agentsOf(lab))
-      const typed = desk.type(upgrade, 900)
-      const agent = await until(
-        'an agent is upgraded',
-        600,
-        () => agentsOf(lab).find(node => isSwapping(lab, node)),
-        200,
-      )
-      await lab.fault('reboot', agent)
-      await typed
+  ],
+  'a disk is full': [
+    {
+      name: 'dcosctl has no disk space on a master when it upgrades',
+      first: 'dcosctl upgrade',
+      happens: ({ lab }) => lab.fault('disk-full', 'm2'),
+      asked: [{ words: /free space|what fills/, does: ({ lab }) => lab.fault('disk-full', 'm2', 'off') }],
+      isOver: isUpgraded,
     },
-    isOver: isUpgraded,
-  },
-  {
-    name: 'the installation is cut off on every master in turn',
-    first: 'dcosctl upgrade',
-    async happens({ lab }) {
-      const script = 'echo archiving >/var/lib/lab/settings/pkgpanda-dies'
-      await Promise.all(mastersOf(lab).map(node => onNode(lab, node, script)))
+  ],
+  'an installation is cut off': [
+    {
+      name: 'an agent reboots in the middle of its upgrade',
+      async happens({ lab, desk }) {
+        swapTakes(lab, 15, agentsOf(lab))
+        const typed = desk.type(upgrade, 900)
+        const agent = await until(
+          'an agent is upgraded',
+          600,
+          () => agentsOf(lab).find(node => isSwapping(lab, node)),
+          200,
+        )
+        await lab.fault('reboot', agent)
+        await typed
+      },
+      isOver: isUpgraded,
     },
-    isOver: isUpgraded,
-  },
-  {
-    name: 'dcosctl was killed in the middle of an upgrade',
-    happens: scene => upgradeUntil('SIGKILL', scene, scene.desk),
-    isOver: isUpgraded,
-  },
-  {
-    name: 'the laptop with the journal of a paused upgrade is gone',
-    async happens(scene) {
-      const laptop = scene.colleague('anas-laptop')
-      await upgradeUntil('SIGINT', scene, laptop)
-      scene.isLost('anas-laptop')
+    {
+      name: 'the installation is cut off on every master in turn',
+      first: 'dcosctl upgrade',
+      async happens({ lab }) {
+        const script = 'echo archiving >/var/lib/lab/settings/pkgpanda-dies'
+        await Promise.all(mastersOf(lab).map(node => onNode(lab, node, script)))
+      },
+      isOver: isUpgraded,
     },
-    isOver: isUpgraded,
-  },
-  {
-    name: 'a colleague has paused an upgrade, and you want to upgrade',
-    first: 'dcosctl upgrade',
-    happens: scene => upgradeUntil('SIGINT', scene, scene.colleague('anas-desk')),
-    isOver: isUpgraded,
-  },
-]
+  ],
+  'nobody drives the run': [
+    {
+      name: 'dcosctl was killed in the middle of an upgrade',
+      happens: scene => upgradeUntil('SIGKILL', scene, scene.desk),
+      isOver: isUpgraded,
+    },
+    {
+      name: 'the laptop with the journal of a paused upgrade is gone',
+      async happens(scene) {
+        const laptop = scene.colleague('anas-laptop')
+        await upgradeUntil('SIGINT', scene, laptop)
+        scene.isLost('anas-laptop')
+      },
+      isOver: isUpgraded,
+    },
+  ],
+}

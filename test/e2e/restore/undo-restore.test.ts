@@ -1,4 +1,5 @@
 // @module-tag extended
+// @module-tag rounds
 // `run rollback` brings back what a whole restore has replaced.
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '../../lab/deadline.ts'
@@ -7,6 +8,7 @@ import { labUnavailable } from '../../lab/lab.ts'
 import { servedTree, startLoad, writeTo } from '../../lab/load/load.ts'
 import { enqueue } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
+import { chooseOne } from '../../utils/sampling.ts'
 import { expectServed, openSite, restoreAll, succeeds, takeBackup } from '../helpers/ensemble-site.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import type { Operator } from '../helpers/operator.ts'
@@ -15,7 +17,7 @@ import { drive } from '../helpers/run-story.ts'
 const options = unless(labUnavailable({ s3: false }))
 const undoLastRun = (operator: Operator) => ['run', 'rollback', operator.runs().at(-1) ?? '', '--confirm', 'lab']
 
-test.for([{ version: '3.4.14', dataLogDir: '/srv/logs' }, { version: '3.9.5' }] as const)(
+test.for(chooseOne([{ version: '3.4.14', dataLogDir: '/srv/logs' }, { version: '3.9.5' }] as const))(
   'the tree from before comes back on $version, also after a kill, and goes again',
   options,
   async layout => {

@@ -1,10 +1,12 @@
 // @module-tag extended
+// @module-tag rounds
 // The lab's ensembles start as they are described, and the load's record agrees with the servers.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { unless } from '../../utils/needs.ts'
+import { chooseShare } from '../../utils/sampling.ts'
 import { labUnavailable, labUp } from '../lab.ts'
 import { servedTree, startLoad, writeTo } from '../load/load.ts'
 import { asClientsSee, differences, queue } from '../load/record.ts'
@@ -16,7 +18,7 @@ describe(
   "an ensemble serves what the load's record says, also after a restart",
   unless(labUnavailable({ s3: false })),
   () => {
-    test.for(samples)('$name', async ({ members, layout }) => {
+    test.for(chooseShare(samples, 3))('$name', async ({ members, layout }) => {
       const dir = mkdtempSync(join(tmpdir(), 'dcosctl-ensemble-'))
       const lab = await labUp({ dir, hosts: members.length, s3: false, log: () => undefined })
       onTestFinished(() => lab.down().then(() => rmSync(dir, { recursive: true })))

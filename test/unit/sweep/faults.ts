@@ -113,11 +113,15 @@ export class Faults {
 }
 
 /** Returns what went wrong with each fault. A scene throws if its world ends up wrong. */
-export async function sweep(scene: (faults: Faults) => Promise<void>, atOnce = 1, isWanted = (_call: string) => true) {
+export async function sweep(
+  scene: (faults: Faults) => Promise<void>,
+  atOnce = 1,
+  isWanted = (_call: string, _index: number) => true,
+) {
   const recording = new Faults()
   await scene(recording)
   const cases = [...recording.calls]
-    .filter(([call]) => isWanted(call))
+    .filter(([call], index) => isWanted(call, index))
     .flatMap(([call, ways]) => [...ways].map(way => ({ call, way })))
   const found: string[] = []
   const left = [...cases]

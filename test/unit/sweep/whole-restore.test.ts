@@ -7,7 +7,7 @@ import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
 import { describeSwapOutcome } from '../../../src/operations/restore/swap/outcome.ts'
 import * as lockZnodes from '../../../src/operations/restore/zookeeper/lock-znodes.ts'
 import { unless } from '../../utils/needs.ts'
-import { extendedUnless } from '../../utils/sampling.ts'
+import { extendedUnless, isInShare } from '../../utils/sampling.ts'
 import { ensembleUnavailable } from '../clients/zookeeper/ensemble.ts'
 import { create, realServer } from '../operations/restore/subtree/real-tree.ts'
 import { type Faults, runOf, sweep } from './faults.ts'
@@ -19,7 +19,7 @@ const solrNode = { '/solr/live_nodes/s1:8983_solr': null }
 const plan = async (ctx: ClusterContext, accept: string[] = []) =>
   withoutSample(await planRestore(ctx, backup, { only: 'zookeeper', how: 'merge', accept, reason: 'a test' }))
 
-describe('a whole restore', { ...unless(ensembleUnavailable), timeout: 900_000 }, () => {
+describe('a whole restore', { ...unless(ensembleUnavailable), tags: ['rounds'], timeout: 900_000 }, () => {
   const server = realServer()
   beforeAll(async () => {
     vi.spyOn(lockZnodes, 'buildLockZnodesForRestoredData').mockResolvedValue([])
@@ -97,7 +97,7 @@ describe('a whole restore', { ...unless(ensembleUnavailable), timeout: 900_000 }
             expect(world.serves('today', 'yesterday')).toEqual(['yesterday', 'yesterday', 'yesterday'])
           },
           2,
-          call => isOfSwap(call) === ofSwap,
+          (call, index) => (ofSwap ? isOfSwap(call) : !isOfSwap(call) && isInShare(index, 3)),
         )
 
         expect(found).toEqual([])

@@ -10,7 +10,7 @@ import { gateContextOf } from '../../../utils/contexts.ts'
 import fc from '../../../utils/fast-check.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
-import { chooseRounds, extendedUnless } from '../../../utils/sampling.ts'
+import { chooseOne, chooseRounds, extendedUnless } from '../../../utils/sampling.ts'
 import { dialLoopback, type EnsembleMember, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { getClassPath } from '../../clients/zookeeper/releases.ts'
 import { serve } from '../../operations/members/loopback-trial.ts'
@@ -21,9 +21,11 @@ const seed = 20_270_105
 const servers = [
   { release: 'debian', hasDigests: false },
   { release: 'debian', hasDigests: true },
-  { release: '3.4.14', hasDigests: false },
-  { release: '3.5.10', hasDigests: false },
-  { release: '3.9.5', hasDigests: true },
+  ...chooseOne([
+    { release: '3.4.14', hasDigests: false },
+    { release: '3.5.10', hasDigests: false },
+    { release: '3.9.5', hasDigests: true },
+  ] as const),
   { release: newestRelease, hasDigests: true },
 ] as const
 

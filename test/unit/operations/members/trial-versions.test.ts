@@ -1,5 +1,6 @@
 // @module-tag extended
-// On every release and with every damage, a trial that may leave the data on the member finds what a comparison finds.
+// @module-tag rounds
+// On any release and with any damage, a trial that may leave the data on the member finds what a comparison finds.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import type { ZookeeperServerState } from '../../../../src/clients/zookeeper/session/four-letter.ts'
 import { ensureRelease, releases } from '../../../lab/zookeeper-releases.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
+import { choosePartners } from '../../../utils/sampling.ts'
 import { ensembleUnavailable, jars } from '../../clients/zookeeper/ensemble.ts'
 import { damages, writeHistory } from './damaged-files.ts'
 import { copyOf, runTrial, type TrialOptions } from './loopback-trial.ts'
@@ -23,8 +25,10 @@ const changedStarts: Readonly<Record<string, Partial<TrialOptions>>> = {
   'another folder': { readsElsewhere: true },
 }
 const reason = ensembleUnavailable ?? notInstalled(['/usr/share/java/ivy.jar'])
+const realDamages = (Object.keys(damages) as (keyof typeof damages)[]).filter(name => name !== 'no damage')
 
-for (const [release, role] of layouts)
+for (const layout of layouts) {
+  const [release, role] = layout
   describe(`${release} as ${role}`, unless(reason), () => {
     const history = mkdtempSync(join(tmpdir(), 'dcosctl-test-'))
     afterAll(() => rmSync(history, { recursive: true }))
@@ -48,13 +52,19 @@ for (const [release, role] of layouts)
       return hasMovedData
     }
 
-    test.for(Object.keys(damages) as (keyof typeof damages)[])('with %s', async damage => {
-      const hasMovedData = await expectSameResult(damage)
-
-      if (damage === 'no damage') expect(hasMovedData).toBe(/^3\.[45]\./.test(release))
+    test('with no damage', async () => {
+      expect(await expectSameResult('no damage')).toBe(/^3\.[45]\./.test(release))
     })
 
-    test.for(Object.entries(changedStarts))('with %s at its next start', async ([, changes]) => {
-      expect(await expectSameResult('no damage', changes)).toBe(true)
+    test.for(choosePartners(layout, layouts, realDamages))('with %s', async damage => {
+      await expectSameResult(damage)
     })
+
+    test.for(choosePartners(layout, layouts, Object.entries(changedStarts)))(
+      'with %s at its next start',
+      async ([, changes]) => {
+        expect(await expectSameResult('no damage', changes)).toBe(true)
+      },
+    )
   })
+}

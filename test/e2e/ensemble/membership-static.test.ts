@@ -2,4 +2,4 @@
 // @module-tag rounds
 import { describeMembershipStory } from '../helpers/membership-story.ts'
 
-describeMembershipStory('3.9 dynamic')
+describeMembershipStory(['3.4 static', '3.9 static'], ['killed at each step', 'powered off in the middle'])
