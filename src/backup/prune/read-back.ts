@@ -37,7 +37,7 @@ const getCache = (ctx: ClusterContext): PruneCache =>
     readBacks: new Map(),
   }))
 
-/** The plan fills it, so that the run need not read each manifest again. */
+/** The plan fills this cache, so that the run need not read each manifest again. */
 export const getPruneMetadataCache = (ctx: ClusterContext): BackupMetadataCache => getCache(ctx).cache
 
 export const getPruneRules = (
@@ -51,13 +51,16 @@ export const getPruneRules = (
   shrinkLimit: file.checks.limits[shrinkLimit.id],
 })
 
-/** A listing serves one deletion for each this many backups in it. Otherwise a prune's time would grow with their square. */
+/**
+ * A listing of 500 backups serves 10 deletions. With a new listing for each deletion, a prune's time would grow with the
+ * square of their number.
+ */
 const backupsPerUse = 50
 
-/** Whether a restore has begun to read this backup, or one that the decisions rely on is gone. */
+/** An old listing is unsafe if a restore has begun to read this backup, or a backup that was read back intact is gone. */
 async function hasListingBecomeUnsafe(ctx: ClusterContext, store: Store, backup: string): Promise<boolean> {
   const { name: clusterName } = ctx.file.cluster
-  const reliedOn = [...getCache(ctx).readBacks].flatMap(([name, { kind }]) => (kind === 'intact' ? name : []))
+  const reliedOn = [...getCache(ctx).readBacks].filter(([, { kind }]) => kind === 'intact').map(([name]) => name)
   const [restoreRecords, manifests] = await Promise.all([
     Array.fromAsync(store.list(getRestoreRecordKey(clusterName, backup))),
     Promise.all(reliedOn.map(name => readManifest(store, clusterName, name))),
@@ -65,6 +68,7 @@ async function hasListingBecomeUnsafe(ctx: ClusterContext, store: Store, backup:
   return restoreRecords.length > 0 || !manifests.every(read => 'manifest' in read)
 }
 
+/** Lists the store again, unless the last listing has a use left and is still safe. */
 async function listBeforeDeleting(
   ctx: ClusterContext,
   store: Store,
@@ -72,14 +76,19 @@ async function listBeforeDeleting(
 ): Promise<readonly AssessedBackup[]> {
   const pruneCache = getCache(ctx)
   const { cache, listing } = pruneCache
-  if (listing && --listing.usesLeft > 0 && !(await hasListingBecomeUnsafe(ctx, store, backup))) return listing.backups
-  const assessed = listPrunable(await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all())
+  if (listing) {
+    listing.usesLeft--
+    if (listing.usesLeft > 0 && !(await hasListingBecomeUnsafe(ctx, store, backup))) return listing.backups
+  }
+
+  const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { cache })
+  const assessed = listPrunable(await catalog.all())
   pruneCache.listing = { backups: assessed, usesLeft: Math.floor(assessed.length / backupsPerUse) }
   return assessed
 }
 
 /**
- * Returns the reason to keep the backup, or undefined if it may be deleted.
+ * Returns the reason to keep the backup, or undefined if it may be deleted: by this host's clock, and by the store's.
  * @throws StoreError if the store does not answer
  */
 export async function recheckReasonToKeepBackup(
@@ -89,52 +98,88 @@ export async function recheckReasonToKeepBackup(
   log: (message: string) => void,
 ): Promise<string | undefined> {
   const pruneCache = getCache(ctx)
-  const { readBacks } = pruneCache
   const listed = await listBeforeDeleting(ctx, store, backup)
+  const recheck: Recheck = { ctx, store, backup, rules, listed, readBacks: pruneCache.readBacks, log }
 
-  const decideRetentionAt = (asOfTime: Date, isUnreadable: (readBackResult: ReadBack | undefined) => boolean) => {
-    const reassessedBackups = listed.map(listedBackup => {
-      const readBackResult = readBacks.get(listedBackup.backup)
-      return readBackResult?.kind === 'damaged' || readBackResult?.kind === 'gone'
-        ? { ...listedBackup, problem: createDamageProblem(readBackResult.reason) }
-        : listedBackup
-    })
-    const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
-    const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), asOfTime, unreadable)
-    const decision = decisions.find(candidate => candidate.backup === backup)
-    const problemReason = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
-    return { reliedOn, reason: decision ? (decision.isKept ? decision.reason : undefined) : problemReason }
-  }
-  const findReasonToKeep = async (asOfTime: Date): Promise<string | undefined> => {
-    for (;;) {
-      const { reason, reliedOn } = decideRetentionAt(asOfTime, readBackResult => readBackResult?.kind === 'unreadable')
-      const nextBackupToReadBack = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
-      if (reason !== undefined || !nextBackupToReadBack) return reason
-      log(`reading back ${nextBackupToReadBack.backup}`)
-      readBacks.set(nextBackupToReadBack.backup, await readBack(ctx, store, nextBackupToReadBack))
-    }
-  }
-
-  const keepReason = await findReasonToKeep(new Date())
+  const keepReason = await findReasonToKeep(recheck, new Date())
   if (keepReason !== undefined) return keepReason
+
   // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
   // time could keep the backup.
-  if (decideRetentionAt(new Date(0), readResult => readResult?.kind !== 'intact').reason === undefined) return undefined
+  if (!couldEarlierTimeKeep(recheck)) return undefined
   pruneCache.storeTime ??= readStoreClock(store)
-  const keepReasonByStoreClock = await findReasonToKeep((await pruneCache.storeTime) ?? new Date())
+  const keepReasonByStoreClock = await findReasonToKeep(recheck, (await pruneCache.storeTime) ?? new Date())
   return keepReasonByStoreClock && `${keepReasonByStoreClock}, by the store's clock`
 }
 
+/** The question whether `backup` may be deleted, with all that the answer needs. */
+interface Recheck {
+  readonly ctx: ClusterContext
+  readonly store: Store
+  readonly backup: string
+  readonly rules: RetentionRules
+  readonly listed: readonly AssessedBackup[]
+  readonly readBacks: PruneCache['readBacks']
+  readonly log: (message: string) => void
+}
+
 /**
- * Reads a backup from the store to check that it is intact. It compares the checksums of the stored bytes, which needs
- * no key.
+ * Lets the backup go only once every backup that the decision relies on has been read back. A read-back that fails changes
+ * the decision, so it is made again after each.
+ */
+async function findReasonToKeep(recheck: Recheck, asOfTime: Date): Promise<string | undefined> {
+  const { ctx, store, readBacks, log } = recheck
+  for (;;) {
+    const { reason, reliedOn } = decideAt(recheck, asOfTime, result => result?.kind === 'unreadable')
+    const nextBackupToReadBack = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
+    if (reason !== undefined || !nextBackupToReadBack) return reason
+
+    log(`reading back ${nextBackupToReadBack.backup}`)
+    readBacks.set(nextBackupToReadBack.backup, await readBack(ctx, store, nextBackupToReadBack))
+  }
+}
+
+/** Assumes what keeps the most: that no protection has expired, and that only the backups found intact can be read. */
+const couldEarlierTimeKeep = (recheck: Recheck): boolean =>
+  decideAt(recheck, new Date(0), result => result?.kind !== 'intact').reason !== undefined
+
+/** Decides with what the read-backs have shown so far. `reason` is undefined if the backup may be deleted. */
+function decideAt(
+  { ctx, backup, rules, listed, readBacks }: Recheck,
+  asOfTime: Date,
+  isUnreadable: (result: ReadBack | undefined) => boolean,
+): { readonly reason: string | undefined; readonly reliedOn: readonly AssessedBackup[] } {
+  const reassessed = listed.map(one => withDamageFound(one, readBacks.get(one.backup)))
+  const unreadable = new Set(listed.map(one => one.backup).filter(name => isUnreadable(readBacks.get(name))))
+  const { decisions, reliedOn } = decideRetention(reassessed, getPruneRules(ctx, rules), asOfTime, unreadable)
+
+  const decision = decisions.find(one => one.backup === backup)
+  if (decision) return { reliedOn, reason: decision.isKept ? decision.reason : undefined }
+
+  // The rules decide only about good backups. A backup without a decision has a problem or is gone, and is left alone.
+  const problem = reassessed.find(one => one.backup === backup)?.problem
+  return { reliedOn, reason: problem?.why ?? 'it is gone' }
+}
+
+function withDamageFound(backup: AssessedBackup, result: ReadBack | undefined): AssessedBackup {
+  if (result?.kind !== 'damaged' && result?.kind !== 'gone') return backup
+  return { ...backup, problem: createDamageProblem(result.reason) }
+}
+
+/**
+ * Reads a backup from the store to check that it is intact. The checksums are those of the stored bytes, so no key is
+ * needed.
  */
 async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
   const { name: clusterName } = ctx.file.cluster
   try {
     const damagedObjects = await findDamagedObjects(store, clusterName, manifest, manifest.objects)
     if (damagedObjects.length === 0) return { kind: 'intact' }
-    if (!('manifest' in (await readManifest(store, clusterName, backup)))) return { kind: 'gone', reason: 'it is gone' }
+
+    // Objects are also missing if somebody has removed the backup meanwhile, which is no damage to record.
+    const manifestNow = await readManifest(store, clusterName, backup)
+    if (!('manifest' in manifestNow)) return { kind: 'gone', reason: 'it is gone' }
+
     await verifyBackupToRecordDamage(ctx, store, backup)
     return { kind: 'damaged', reason: formatShortList(damagedObjects.map(formatDamagedObject)) }
   } catch (error) {
@@ -144,10 +189,13 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
 }
 
 /** The backups that this prune has found damaged, or could not read. */
-export const getBackupsThatFailedReadBack = (
+export function getBackupsThatFailedReadBack(
   ctx: ClusterContext,
-): readonly { readonly backup: string; readonly message: string }[] =>
-  [...getCache(ctx).readBacks].flatMap(([backup, outcome]) => {
-    if (outcome.kind === 'damaged') return { backup, message: `is damaged: ${outcome.reason}` }
-    return outcome.kind === 'unreadable' ? { backup, message: `can't be read back: ${outcome.reason}` } : []
-  })
+): readonly { readonly backup: string; readonly message: string }[] {
+  const failures: { backup: string; message: string }[] = []
+  for (const [backup, outcome] of getCache(ctx).readBacks) {
+    if (outcome.kind === 'damaged') failures.push({ backup, message: `is damaged: ${outcome.reason}` })
+    if (outcome.kind === 'unreadable') failures.push({ backup, message: `can't be read back: ${outcome.reason}` })
+  }
+  return failures
+}

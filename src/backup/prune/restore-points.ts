@@ -55,6 +55,7 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
     // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
     return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
+
   const pairs = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
   return [...Map.groupBy(pairs, ({ part }) => part)].map(([partName, partBackupPairs]) => ({
     reason: `newest that has ${partName}`,
@@ -68,25 +69,35 @@ function beforeLosses(
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
   const earlierByPart: Record<CountedPart, AssessedBackup[]> = { znodes: [], apps: [], jobs: [] }
-  return goodBackups.flatMap(current => {
+  const restorePoints: ProtectedRestorePoint[] = []
+  for (const current of goodBackups) {
     const sizes = measureBackup(current.manifest)
-    return countedParts.flatMap(part => {
-      if (!sizes[part]) return []
-      const earlier = earlierByPart[part]
-      const sinceLast = earlier
-        .slice(-1)
-        .flatMap(last => findPossibleLosses(current.manifest, last.manifest, shrinkLimit))
-      const restorePoints = [...current.losses, ...sinceLast]
-        .filter(loss => loss.part === part)
-        .map(loss => ({
-          reason: `the last before ${current.backup}, which is ${isEmptiedTree(loss) ? 'empty' : 'much smaller'}`,
-          candidates: earlier
-            .slice(0, earlier.findIndex(({ backup }) => backup === loss.normal.backup) + 1)
-            .toReversed(),
-        }))
-      earlier.push(current)
-      return restorePoints
-    })
+    for (const part of countedParts.filter(countedPart => sizes[countedPart])) {
+      restorePoints.push(...beforeLossesOfPart(current, part, earlierByPart[part], shrinkLimit))
+      earlierByPart[part].push(current)
+    }
+  }
+  return restorePoints
+}
+
+/** @param earlier the backups before `current` that have this part, oldest first */
+function beforeLossesOfPart(
+  current: AssessedBackup,
+  part: CountedPart,
+  earlier: readonly AssessedBackup[],
+  shrinkLimit: number | undefined,
+): readonly ProtectedRestorePoint[] {
+  const last = earlier.at(-1)
+  const sinceLast = last ? findPossibleLosses(current.manifest, last.manifest, shrinkLimit) : []
+  const losses = [...current.losses, ...sinceLast].filter(loss => loss.part === part)
+
+  return losses.map(loss => {
+    // A loss names the backup that still had the normal size. If that is not among them, there is no candidate.
+    const normalIndex = earlier.findIndex(({ backup }) => backup === loss.normal.backup)
+    return {
+      reason: `the last before ${current.backup}, which is ${isEmptiedTree(loss) ? 'empty' : 'much smaller'}`,
+      candidates: earlier.slice(0, normalIndex + 1).toReversed(),
+    }
   })
 }
 
@@ -102,28 +113,34 @@ function withNewestState(backupsNewestFirst: readonly AssessedBackup[]): Protect
 }
 
 interface DoubtRestorePoint extends ProtectedRestorePoint {
-  /** Only its manifest tells of the doubt, so it must be kept just as long. */
+  /** Only this backup's manifest records the doubt, so it must be kept as long as the restore point. */
   readonly doubtfulBackup: string
 }
 
 /**
- * Protects the last backup before each doubtful one, and the oldest that is left since the size that it lacks.
+ * A backup is doubtful if some of its data has shrunk by much within a week. For some days, this protects the oldest
+ * backup that is left since that data's peak, and the last backup before the doubtful one.
  * @param goodBackups oldest first
  */
 export function findDoubtRestorePoints(
   goodBackups: readonly AssessedBackup[],
   now: Date,
 ): readonly DoubtRestorePoint[] {
-  return goodBackups.flatMap(({ backup: doubtfulBackup, manifest, takenAt }, index) => {
+  const restorePoints: DoubtRestorePoint[] = []
+  for (const [index, { backup: doubtfulBackup, manifest, takenAt }] of goodBackups.entries()) {
     const doubts = listNewDoubts(manifest)
     const keepUntil = new Date(takenAt.getTime() + daysKeptAfterDoubt * 86_400_000)
-    if (doubts.length === 0 || keepUntil <= now) return []
+    if (doubts.length === 0 || keepUntil <= now) continue
 
     const earlier = goodBackups.slice(0, index)
-    const sincePeaks = doubts.map(peak => earlier.filter(({ backup }) => backup >= peak.backup))
     const reason = `from before ${doubtfulBackup}, which is doubtful: kept until ${keepUntil.toISOString().slice(0, 10)}`
-    return [...sincePeaks, earlier.toReversed()].map(candidates => ({ reason, candidates, doubtfulBackup }))
-  })
+    for (const { backup: peakBackup } of doubts) {
+      const sincePeak = earlier.filter(({ backup }) => backup >= peakBackup)
+      restorePoints.push({ reason, candidates: sincePeak, doubtfulBackup })
+    }
+    restorePoints.push({ reason, candidates: earlier.toReversed(), doubtfulBackup })
+  }
+  return restorePoints
 }
 
 const daysKeptAfterUpgrade = 30
@@ -145,25 +162,43 @@ export function findUpgradeRestorePoints(
   now: Date,
 ): readonly UpgradeRestorePoint[] {
   const trusted = backups.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
-  return [...new Set([...trusted.filter(isMarked), ...lastOfTheirVersion(trusted)])].flatMap(preUpgrade => {
-    // An ensemble's backups don't record the version of each member.
-    const lacksVersions = versionsOf(preUpgrade) === ''
-    const endsUpgrade = lacksVersions ? isComplete : showsOneVersion
-    const upgradeEndText = lacksVersions ? 'the next complete backup' : 'all masters run one version'
-    const backupAfter = trusted.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && endsUpgrade(backup))
-    const keepUntil = backupAfter && new Date(backupAfter.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
-    if (keepUntil && keepUntil <= now) return []
-    const untilText = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
-    const rollbackCandidates = trusted.filter(
-      backup =>
-        (!backup.problem || isSuspect(backup.problem)) &&
-        compareBackupsOldestFirst(backup, preUpgrade) <= 0 &&
-        versionsOf(backup) === versionsOf(preUpgrade) &&
-        mayBeRestorable(backup, 'zookeeper'),
-    )
-    const keepReason = `the way back from an upgrade: kept until ${untilText}`
-    return { reason: keepReason, candidates: rollbackCandidates.toReversed(), postUpgradeBackup: backupAfter?.backup }
-  })
+  const preUpgradeBackups = new Set([...trusted.filter(isMarked), ...lastOfTheirVersion(trusted)])
+  return [...preUpgradeBackups]
+    .map(preUpgrade => findWayBackFromUpgrade(preUpgrade, trusted, now))
+    .filter(restorePoint => restorePoint !== undefined)
+}
+
+/** Returns undefined once the upgrade has been over for `daysKeptAfterUpgrade`. Until it is over, nothing expires. */
+function findWayBackFromUpgrade(
+  preUpgrade: AssessedBackup,
+  trusted: readonly AssessedBackup[],
+  now: Date,
+): UpgradeRestorePoint | undefined {
+  const { endsUpgrade, upgradeEndText } = getSignOfUpgradeEnd(preUpgrade)
+  const backupAfter = trusted.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && endsUpgrade(backup))
+  const keepUntil = backupAfter && new Date(backupAfter.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
+  if (keepUntil && keepUntil <= now) return undefined
+
+  const untilText = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
+  return {
+    reason: `the way back from an upgrade: kept until ${untilText}`,
+    candidates: trusted.filter(backup => canRollBackTo(backup, preUpgrade)).toReversed(),
+    postUpgradeBackup: backupAfter?.backup,
+  }
+}
+
+/** An ensemble's backups don't record the version of each member, so any complete one counts as the upgrade's end. */
+function getSignOfUpgradeEnd(preUpgrade: AssessedBackup) {
+  if (versionsOf(preUpgrade) === '') return { endsUpgrade: isComplete, upgradeEndText: 'the next complete backup' }
+  return { endsUpgrade: showsOneVersion, upgradeEndText: 'all masters run one version' }
+}
+
+/** A way back is intact, is from before the upgrade, has the versions of that time, and may restore ZooKeeper. */
+function canRollBackTo(backup: AssessedBackup, preUpgrade: AssessedBackup): boolean {
+  if (backup.problem && !isSuspect(backup.problem)) return false
+  if (compareBackupsOldestFirst(backup, preUpgrade) > 0) return false
+  if (versionsOf(backup) !== versionsOf(preUpgrade)) return false
+  return mayBeRestorable(backup, 'zookeeper')
 }
 
 const isMarked = ({ manifest }: AssessedBackup): boolean =>

@@ -21,6 +21,7 @@ export interface PruneRules extends RetentionRules {
   readonly today?: Date
 }
 
+/** A suspect backup is intact, but shows a cluster that has lost much. Any other problem is left to the operator. */
 export const followsRules = ({ problem }: AssessedBackup): boolean => !problem || isSuspect(problem)
 
 /** Returns why a backup is kept although nothing is wrong with it. Such a backup does not count for the rules. */
@@ -45,7 +46,10 @@ interface RetentionResult {
   readonly reliedOn: readonly AssessedBackup[]
 }
 
-/** Decides for each good backup whether it is kept. `unreadableBackups` names those that could not be read back. */
+/**
+ * Decides for each good backup whether it is kept. The retention rules go first, and each protection after them can only
+ * keep more. `unreadableBackups` names those that could not be read back.
+ */
 export function decideRetention(
   backups: readonly AssessedBackup[],
   rules: PruneRules,
@@ -55,53 +59,114 @@ export function decideRetention(
   const oldestFirst = backups.filter(one => !isBackupBeforeRestore(one)).toSorted(compareBackupsOldestFirst)
   const ruledBackups = oldestFirst.filter(followsRules)
   const goodBackups = ruledBackups.filter(backup => findDoubt(backup, rules.today) === undefined)
-  const decisionByBackup = new Map<string, RetentionDecision>(
-    ruledBackups.map(one => [
-      one.backup,
-      { backup: one.backup, isKept: true, reason: `${findDoubt(one, rules.today)}` },
-    ]),
-  )
-  // Suspect backups expire too, but must not push out the others. So those are judged again, by themselves.
-  for (const judged of [goodBackups, goodBackups.filter(({ problem }) => !problem)])
-    for (const decision of applyRetention(judged, rules, isIncomplete)) decisionByBackup.set(decision.backup, decision)
-  const reliedOn = new Set<AssessedBackup>()
 
-  /** Marks a backup as kept. Returns true if it was not kept before. */
-  const keep = (backupName: string, keepReason: string): boolean => {
-    const isNewlyKept = decisionByBackup.get(backupName)?.isKept === false
-    if (isNewlyKept) decisionByBackup.set(backupName, { backup: backupName, isKept: true, reason: keepReason })
-    return isNewlyKept
-  }
-  const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
-    // An archived one stays anyway, but can't be read back.
-    const readable = candidates.findIndex(one => !one.hasArchivedObjects && !unreadableBackups.has(one.backup))
-    const toKeep = readable === -1 ? candidates : candidates.slice(0, readable + 1)
-    if (candidates[readable]) reliedOn.add(candidates[readable])
-    const getKeepReason = (index: number) => (index === 0 ? reason : `${toKeep[index - 1]?.backup} can't be read back`)
-    return toKeep.map(({ backup }, candidateIndex) => keep(backup, getKeepReason(candidateIndex))).includes(true)
-  }
+  const sheet = new DecisionSheet(decideByRules(ruledBackups, goodBackups, rules), unreadableBackups)
+  keepWaysBackFromUpgrades(sheet, oldestFirst, now)
+  keepBackupsAroundDoubts(sheet, goodBackups, now)
+  keepRecentlyRestored(sheet, goodBackups, now)
+  for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit))
+    sheet.keepRestorePoint(restorePoint)
 
-  for (const { postUpgradeBackup, ...restorePoint } of findUpgradeRestorePoints(oldestFirst, now))
-    if (keepRestorePoint(restorePoint) && postUpgradeBackup !== undefined)
-      keep(postUpgradeBackup, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
-  for (const { doubtfulBackup, ...restorePoint } of findDoubtRestorePoints(goodBackups, now)) {
-    keepRestorePoint(restorePoint)
-    keep(doubtfulBackup, 'doubtful: kept as long as the backup from before')
-  }
-  for (const { backup, restoredAt } of goodBackups) {
-    const expiry = restoredAt && new Date(restoredAt.getTime() + daysKeptAfterRestore * 86_400_000)
-    if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
-  }
-  for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit)) keepRestorePoint(restorePoint)
   const ofRestores = backups
     .filter(one => isBackupBeforeRestore(one) && followsRules(one))
-    .map(one => {
-      const expiry = getExpiryOfBackupBeforeRestore(one)
-      const doubt = findDoubt(one, rules.today)
-      const because = `taken before a restore: kept until ${expiry.toISOString().slice(0, 10)}`
-      return { backup: one.backup, isKept: doubt !== undefined || expiry > now, reason: doubt ?? because }
-    })
-  return { decisions: [...decisionByBackup.values(), ...ofRestores], reliedOn: [...reliedOn] }
+    .map(one => decideBackupBeforeRestore(one, rules, now))
+  return { decisions: [...sheet.decisionByBackup.values(), ...ofRestores], reliedOn: [...sheet.reliedOn] }
+}
+
+/** Returns the decisions of the retention rules alone, by the backup's name and oldest first. */
+function decideByRules(
+  ruledBackups: readonly AssessedBackup[],
+  goodBackups: readonly AssessedBackup[],
+  rules: PruneRules,
+): Map<string, RetentionDecision> {
+  // Every backup begins as kept for its doubt. The rules then overwrite the entries of those that have none.
+  const decisionByBackup = new Map<string, RetentionDecision>()
+  for (const one of ruledBackups)
+    decisionByBackup.set(one.backup, { backup: one.backup, isKept: true, reason: `${findDoubt(one, rules.today)}` })
+
+  // Suspect backups expire too, but must not push out the others. So the others are judged again, by themselves.
+  for (const judged of [goodBackups, goodBackups.filter(({ problem }) => !problem)])
+    for (const decision of applyRetention(judged, rules, isIncomplete)) decisionByBackup.set(decision.backup, decision)
+  return decisionByBackup
+}
+
+/** The decisions so far, to which the protections add. A backup keeps the first reason that it was kept for. */
+class DecisionSheet {
+  readonly decisionByBackup: Map<string, RetentionDecision>
+  readonly reliedOn = new Set<AssessedBackup>()
+  readonly #unreadableBackups: ReadonlySet<string>
+
+  constructor(decisionByBackup: Map<string, RetentionDecision>, unreadableBackups: ReadonlySet<string>) {
+    this.decisionByBackup = decisionByBackup
+    this.#unreadableBackups = unreadableBackups
+  }
+
+  /** Returns true if the backup would have been deleted otherwise. */
+  keep(backup: string, reason: string): boolean {
+    const decision = this.decisionByBackup.get(backup)
+    if (!decision || decision.isKept) return false
+
+    this.decisionByBackup.set(backup, { backup, isKept: true, reason })
+    return true
+  }
+
+  /**
+   * Keeps the candidates up to the first that can be read back, and relies on that one. If none can, keeps them all.
+   * Returns true if any of them would have been deleted otherwise.
+   */
+  keepRestorePoint({ reason, candidates }: ProtectedRestorePoint): boolean {
+    let hasSavedAny = false
+    let keepReason = reason
+    for (const candidate of candidates) {
+      if (this.keep(candidate.backup, keepReason)) hasSavedAny = true
+      if (this.#canBeReadBack(candidate)) {
+        this.reliedOn.add(candidate)
+        break
+      }
+      keepReason = `${candidate.backup} can't be read back`
+    }
+    return hasSavedAny
+  }
+
+  #canBeReadBack({ backup, hasArchivedObjects }: AssessedBackup): boolean {
+    return !hasArchivedObjects && !this.#unreadableBackups.has(backup)
+  }
+}
+
+/** The time for which a way back is kept counts from the first backup after the upgrade, so that one stays with it. */
+function keepWaysBackFromUpgrades(sheet: DecisionSheet, oldestFirst: readonly AssessedBackup[], now: Date): void {
+  for (const { postUpgradeBackup, ...restorePoint } of findUpgradeRestorePoints(oldestFirst, now)) {
+    const wouldHaveExpired = sheet.keepRestorePoint(restorePoint)
+    if (wouldHaveExpired && postUpgradeBackup !== undefined)
+      sheet.keep(postUpgradeBackup, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
+  }
+}
+
+/** A doubtful backup shows that data has shrunk over days. No other manifest records that, so it stays too. */
+function keepBackupsAroundDoubts(sheet: DecisionSheet, goodBackups: readonly AssessedBackup[], now: Date): void {
+  for (const { doubtfulBackup, ...restorePoint } of findDoubtRestorePoints(goodBackups, now)) {
+    sheet.keepRestorePoint(restorePoint)
+    sheet.keep(doubtfulBackup, 'doubtful: kept as long as the backup from before')
+  }
+}
+
+/** A restore may have to be resumed or repeated, so the backup that it has read stays for some days. */
+function keepRecentlyRestored(sheet: DecisionSheet, goodBackups: readonly AssessedBackup[], now: Date): void {
+  for (const { backup, restoredAt } of goodBackups) {
+    if (!restoredAt) continue
+    const expiry = new Date(restoredAt.getTime() + daysKeptAfterRestore * 86_400_000)
+    if (expiry > now) sheet.keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
+  }
+}
+
+/** A backup from right before a restore only serves to undo that, so it expires after some days, whatever the rules say. */
+function decideBackupBeforeRestore(one: AssessedBackup, { today }: PruneRules, now: Date): RetentionDecision {
+  const expiry = getExpiryOfBackupBeforeRestore(one)
+  const untilExpiry = `taken before a restore: kept until ${expiry.toISOString().slice(0, 10)}`
+
+  const doubt = findDoubt(one, today)
+  if (doubt !== undefined) return { backup: one.backup, isKept: true, reason: doubt }
+  return { backup: one.backup, isKept: expiry > now, reason: untilExpiry }
 }
 
 const getExpiryOfBackupBeforeRestore = ({ takenAt, written, restoredAt = written }: AssessedBackup): Date =>
@@ -138,21 +203,32 @@ export function applyRetention<B extends DatedBackup>(
       keepPerPeriodRule(ruleName, countByRule[ruleName] ?? 0, getPeriod),
     ),
   ]
-  return backupsNewestFirst
-    .map((backup, index) => {
-      const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(backup.takenAt, !lacksPart(backup)))
-      const keepReasons = [
-        ...ruleVerdicts.flatMap(({ keepReason: ruleKeepReason }) => ruleKeepReason ?? []),
-        ...(index === 0 ? ['newest that is signed and verified'] : []),
-      ]
-      const reasons = keepReasons.length > 0 ? keepReasons : ruleVerdicts.flatMap(({ not }) => not ?? [])
-      return { backup: backup.backup, isKept: keepReasons.length > 0, reason: reasons.join('; ') }
-    })
-    .toReversed()
+
+  const decisionsNewestFirst = backupsNewestFirst.map((backup, index) => {
+    const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(backup.takenAt, !lacksPart(backup)))
+    return combineRuleVerdicts(backup.backup, ruleVerdicts, index === 0)
+  })
+  return decisionsNewestFirst.toReversed()
 }
 
-/** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
-type RetentionRule = (takenAt: Date, isComplete: boolean) => { readonly keepReason?: string; readonly not?: string }
+/** A backup is kept if any rule keeps it, or if it is the newest. */
+function combineRuleVerdicts(backup: string, verdicts: readonly RuleVerdict[], isNewest: boolean): RetentionDecision {
+  const keepReasons = verdicts.map(({ keepReason }) => keepReason).filter(reason => reason !== undefined)
+  if (isNewest) keepReasons.push('newest that is signed and verified')
+  if (keepReasons.length > 0) return { backup, isKept: true, reason: keepReasons.join('; ') }
+
+  const reasonsAgainst = verdicts.map(({ not }) => not).filter(reason => reason !== undefined)
+  return { backup, isKept: false, reason: reasonsAgainst.join('; ') }
+}
+
+/** Why a rule keeps a backup, or why `not`. A rule that is not configured gives neither. */
+interface RuleVerdict {
+  readonly keepReason?: string
+  readonly not?: string
+}
+
+/** A rule is called once for each backup, newest first, and remembers those that it has seen. */
+type RetentionRule = (takenAt: Date, isComplete: boolean) => RuleVerdict
 
 function keepLastRule(backupsToKeepCount: number): RetentionRule {
   let seenBackupCount = 0
@@ -163,7 +239,10 @@ function keepLastRule(backupsToKeepCount: number): RetentionRule {
   }
 }
 
-/** It counts from the newest backup, and for a complete one from the newest complete one: none expires while backups fail. */
+/**
+ * A backup's age counts from the newest backup, and a complete backup's from the newest complete one. So none expires
+ * while backups fail.
+ */
 function keepWithinRule(duration: string | undefined): RetentionRule {
   if (duration === undefined) return () => ({})
   // A duration that can't be read must not delete anything.
@@ -171,15 +250,18 @@ function keepWithinRule(duration: string | undefined): RetentionRule {
   let newestMs: number | undefined
   let newestCompleteMs: number | undefined
   const period = spellOutPeriod(duration)
+
   return (takenAt, isComplete) => {
     newestMs ??= takenAt.getTime()
     if (isComplete) newestCompleteMs ??= takenAt.getTime()
+
     const fromMs = (isComplete ? newestCompleteMs : undefined) ?? newestMs
     const words = `within ${period} of the newest${fromMs === newestMs ? '' : ' complete one'}`
     return fromMs - takenAt.getTime() <= maxAgeMs ? { keepReason: words } : { not: `not ${words}` }
   }
 }
 
+/** Keeps the newest backup of each of the last `wanted` periods. Periods without a backup don't count. */
 function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Date) => string): RetentionRule {
   if (wanted === 0) return () => ({})
   const visited = new Set<string>()
@@ -187,8 +269,10 @@ function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Da
     const period = getPeriod(takenAt)
     const isNewestInPeriod = !visited.has(period)
     visited.add(period)
-    if (isNewestInPeriod && visited.size <= wanted) return { keepReason: `${name} ${period}` }
-    return { not: visited.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
+
+    if (visited.size > wanted) return { not: `${name}: beyond the last ${wanted}` }
+    if (!isNewestInPeriod) return { not: `${name}: a newer one of ${period}` }
+    return { keepReason: `${name} ${period}` }
   }
 }
 
@@ -204,7 +288,7 @@ function periods(timeZone: string) {
   ] as const
 }
 
-/** Returns a function that formats a time in the given zone, such as `2026-11-20 14:00`. Several rules ask for each. */
+/** Returns a function that formats a time like `2026-11-20 14:00`. The last result is kept, since each rule asks for it. */
 function hourIn(timeZone: string): (takenAt: Date) => string {
   const digits = { year: 'numeric', month: '2-digit', day: '2-digit', hour: '2-digit', hourCycle: 'h23' } as const
   const format = new Intl.DateTimeFormat('en-US', { timeZone, ...digits })

@@ -78,8 +78,8 @@ export const pruneMutations: readonly Mutation[] = [
     name: 'prune/upgrade-30-days',
     rule: "An upgrade's backup is kept for 30 days after all masters run one version.",
     file: 'src/backup/prune/restore-points.ts',
-    find: 'if (keepUntil && keepUntil <= now) return []',
-    replace: 'if (keepUntil) return []',
+    find: 'if (keepUntil && keepUntil <= now) return undefined',
+    replace: 'if (keepUntil) return undefined',
     tests: ['test/unit/backup/prune/restore-points.test.ts'],
   },
   {
