@@ -17,7 +17,7 @@ import type { Check } from '../../plan/checks.ts'
 import { createExcuseTest } from '../../plan/facts/task-ledger.ts'
 import { describeTasks, getTaskOutcome, includesTask, type TaskRecord } from '../../plan/facts/tasks.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import type { NodeName } from '../../plan/types.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { passVerdict } from '../../plan/verdict.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import { readLedger } from './ledger.ts'
@@ -25,7 +25,7 @@ import { readLedger } from './ledger.ts'
 type TasksKept = Extract<Check, { type: 'tasks-kept' }>
 type PlannedAgent = TasksKept['agents'][number]
 
-/** For a check that passes, in which every lost task was accepted. */
+/** The words for a check that passes. A lost task has been accepted by then. */
 const outcomeWords = {
   running: 'still running',
   finished: 'finished',
@@ -35,67 +35,99 @@ const outcomeWords = {
   forgotten: 'ended, and Mesos no longer knows how',
 } as const
 
-export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (tasksKeptParams, ctx, { run }) => {
-  const expected = 'no lost task'
-  const plannedAgents = tasksKeptParams.agents.filter(({ node }) => !run.dropped.has(node))
-  const { tasksByAgentId, silentNodes } = await fetchRecords(ctx, plannedAgents)
+interface TaskOnAgent {
+  readonly task: TaskRecord
+  readonly agent: PlannedAgent
+}
+
+interface LostTask {
+  readonly task: TaskRecord
+  readonly node: NodeName
+  readonly reason: TaskRecord['state']
+}
+
+const expected = 'no lost task'
+
+export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, { run }) => {
+  const plannedAgents = check.agents.filter(({ node }) => !run.dropped.has(node))
+  const records = await fetchRecords(ctx, plannedAgents)
+  const silentNodes = records.listSilentNodes()
+
   // A run is named like a backup, after its start.
   const runStartSeconds = parseBackupIdTime(run.run ?? '').getTime() / 1000
-  const commandNode = tasksKeptParams.isAfterCommand && plannedAgents[0]?.node
+  const commandNode = check.isAfterCommand ? plannedAgents[0]?.node : undefined
   const commandStart = commandNode
     ? ((await readCommandStart(ctx, commandNode, run.run)) ?? runStartSeconds)
     : undefined
   const isEndedByCommand = (task: TaskRecord) => commandStart !== undefined && hasEndedUnaskedSince(task, commandStart)
-  const tasksWithAgent = plannedAgents.flatMap(plannedAgent =>
-    [...(tasksByAgentId.get(plannedAgent.id)?.values() ?? [])]
-      .filter(
-        task =>
-          includesTask(plannedAgent.running, task) || wasLostSince(task, runStartSeconds) || isEndedByCommand(task),
-      )
-      .map(task => ({ task, agent: plannedAgent })),
-  )
-  const allLostTasks = tasksWithAgent.filter(({ task }) => getTaskOutcome(task) === 'lost' || isEndedByCommand(task))
-  const excused = new Set(await listExcused(ctx, run, allLostTasks))
-  const unacceptedLostTasks = allLostTasks
-    .filter(lost => !excused.has(lost))
+
+  // The plan names the tasks that ran when it was made. A later task matters only if the run may have ended it.
+  const isJudged = ({ task, agent }: TaskOnAgent): boolean =>
+    includesTask(agent.running, task) || wasLostSince(task, runStartSeconds) || isEndedByCommand(task)
+  const judgedTasks = records.listTasks().filter(isJudged)
+
+  const lostTasks = judgedTasks.filter(({ task }) => getTaskOutcome(task) === 'lost' || isEndedByCommand(task))
+  const excused = new Set(await listExcused(ctx, run, lostTasks))
+  const unexcusedLostTasks = lostTasks.filter(lost => !excused.has(lost))
+  const unacceptedLostTasks = listUnaccepted(unexcusedLostTasks, check, run)
+
+  if (unacceptedLostTasks.length > 0) return failForLostTasks(unacceptedLostTasks, isEndedByCommand)
+  if (silentNodes.length > 0) return answerUnknown(silentNodes)
+  return passWithCounts([
+    ...judgedTasks.map(entry => (excused.has(entry) ? 'failed' : getTaskOutcome(entry.task))),
+    ...plannedAgents.flatMap(agent => records.listMissingIds(agent)).map(() => 'forgotten'),
+  ])
+}
+
+/** The plan can accept the loss of a task or of all tasks of a framework. An override accepts a loss by its name. */
+function listUnaccepted(lostTasks: readonly TaskOnAgent[], check: TasksKept, run: GateRunInfo): readonly LostTask[] {
+  return lostTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task))
-    .filter(({ task }) => !tasksKeptParams.acceptedFrameworks.includes(task.framework.id))
+    .filter(({ task }) => !check.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
     .filter(lost => !run.accepted?.has(nameTaskEnd(lost)))
-  const countText = formatCount(unacceptedLostTasks.length, 'task')
-  const lossText = unacceptedLostTasks.some(({ task }) => isEndedByCommand(task))
-    ? `${countText} ${unacceptedLostTasks.length === 1 ? 'has' : 'have'} ended since the command began`
+}
+
+function failForLostTasks(lost: readonly LostTask[], isEndedByCommand: (task: TaskRecord) => boolean): CheckVerdict {
+  const countText = formatCount(lost.length, 'task')
+  const lossText = lost.some(({ task }) => isEndedByCommand(task))
+    ? `${countText} ${lost.length === 1 ? 'has' : 'have'} ended since the command began`
     : `Mesos has lost ${countText}`
-  if (unacceptedLostTasks.length > 0)
-    return {
-      passed: false,
-      observed: `${lossText}: ${formatShortList(describeTasks(unacceptedLostTasks), '; ')}`,
-      expected,
-      differences: unacceptedLostTasks.map(nameTaskEnd),
-      suggestion: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
-    }
-  if (silentNodes.length > 0) {
-    const observed = `the leader has forgotten tasks on ${formatShortList(silentNodes)}, and no agent answers there`
-    return { passed: false, unknown: true, observed, expected, differences: silentNodes.map(nameAbsentAgent) }
+
+  return {
+    passed: false,
+    observed: `${lossText}: ${formatShortList(describeTasks(lost), '; ')}`,
+    expected,
+    differences: lost.map(nameTaskEnd),
+    suggestion: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
   }
-  const taskOutcomes = [
-    ...tasksWithAgent.map(entry => (excused.has(entry) ? 'failed' : getTaskOutcome(entry.task))),
-    ...plannedAgents.flatMap(agent => listMissing(agent, tasksByAgentId.get(agent.id))).map(() => 'forgotten'),
-  ]
-  const outcomeCountTexts = Object.entries(outcomeWords).flatMap(([outcomeKey, outcomeLabel]) => {
-    const outcomeTaskCount = taskOutcomes.filter(taskOutcome => taskOutcome === outcomeKey).length
-    return outcomeTaskCount === 0 ? [] : [`${outcomeTaskCount} ${outcomeLabel}`]
-  })
-  const observed = outcomeCountTexts.join(', ') || 'there were no tasks'
+}
+
+function answerUnknown(silentNodes: readonly NodeName[]): CheckVerdict {
+  const observed = `the leader has forgotten tasks on ${formatShortList(silentNodes)}, and no agent answers there`
+  return { passed: false, unknown: true, observed, expected, differences: silentNodes.map(nameAbsentAgent) }
+}
+
+/** Counts the tasks by their outcome. An accepted loss is still worth a warning. */
+function passWithCounts(taskOutcomes: readonly string[]): CheckVerdict {
+  const countTexts: string[] = []
+  for (const [outcome, words] of Object.entries(outcomeWords)) {
+    const count = taskOutcomes.filter(taskOutcome => taskOutcome === outcome).length
+    if (count > 0) countTexts.push(`${count} ${words}`)
+  }
+
+  const observed = countTexts.join(', ') || 'there were no tasks'
   return passVerdict(observed, expected, taskOutcomes.includes('lost') ? `tasks: ${observed}` : undefined)
 }
 
-async function listExcused<T extends { readonly task: TaskRecord }>(
+/** Returns the lost tasks of apps that the run is not to blame for: they never ran, are not wanted, or were young and unstable. */
+async function listExcused(
   ctx: ClusterContext,
   run: GateRunInfo,
-  lost: readonly T[],
-): Promise<readonly T[]> {
+  lost: readonly TaskOnAgent[],
+): Promise<readonly TaskOnAgent[]> {
   if (!lost.some(({ task }) => identifyTask(task).isApp)) return []
+
   const { ledger, snapshot } = await readLedger(ctx, run, { concerns: () => false })
   const isExcused = createExcuseTest(ledger, snapshot, getLedgerSettings(ctx.file))
   return lost.filter(({ task }) => isExcused({ ...task, ...identifyTask(task) }))
@@ -113,45 +145,86 @@ function hasEndedUnaskedSince(task: TaskRecord, sinceEpochSeconds: number): bool
   return isUnasked && startedAt < sinceEpochSeconds && changedAt >= sinceEpochSeconds
 }
 
-type TasksByKey = Map<string, TaskRecord>
-
-const listMissing = ({ running: plannedTasks }: PlannedAgent, knownTasks: TasksByKey | undefined): readonly string[] =>
-  plannedTasks.flatMap(({ framework, ids }) => ids.filter(plannedId => !knownTasks?.has(`${framework}/${plannedId}`)))
-
 /**
- * Returns the tasks by the id of their agent. Asks a single agent itself, and the leader about many. Each forgets other
- * tasks, so the other one is asked about any that are missing.
+ * Asks a single agent itself, and the leader about many. Each forgets other tasks, so the other one is asked about any
+ * that are missing.
  */
-async function fetchRecords(
-  ctx: ClusterContext,
-  agents: readonly PlannedAgent[],
-): Promise<{ readonly tasksByAgentId: ReadonlyMap<string, TasksByKey>; readonly silentNodes: readonly NodeName[] }> {
-  const unanswered = new Set<NodeName>()
-  const tasksByAgentId = new Map<string, TasksByKey>()
-  const addTasks = (taskRecords: readonly TaskRecord[]): void => {
-    for (const [agentId, agentTasks] of Map.groupBy(taskRecords, task => task.agentId)) {
-      const taskEntriesByKey = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
-      tasksByAgentId.set(agentId, new Map([...taskEntriesByKey, ...(tasksByAgentId.get(agentId) ?? [])]))
+async function fetchRecords(ctx: ClusterContext, agents: readonly PlannedAgent[]): Promise<CollectedRecords> {
+  const records = new CollectedRecords(ctx, agents)
+
+  const [firstAgent] = agents
+  if (firstAgent && agents.length === 1) {
+    const hasAnswered = await records.addFromAgent(firstAgent)
+    if (!hasAnswered || records.listIncompleteAgents().length > 0) await records.addFromLeader()
+    return records
+  }
+
+  await records.addFromLeader()
+  await mapParallel(records.listIncompleteAgents(), maxParallelNodes, agent => records.addFromAgent(agent))
+  return records
+}
+
+/** The tasks of the planned agents, as far as the leader and the agents have been asked. An earlier answer wins. */
+class CollectedRecords {
+  readonly #ctx: ClusterContext
+  readonly #agents: readonly PlannedAgent[]
+  /** The inner keys are `FRAMEWORK/TASK`, since a task's id is unique only in its framework. */
+  readonly #tasksByAgentId = new Map<string, Map<string, TaskRecord>>()
+  readonly #unansweredNodes = new Set<NodeName>()
+
+  constructor(ctx: ClusterContext, agents: readonly PlannedAgent[]) {
+    this.#ctx = ctx
+    this.#agents = agents
+  }
+
+  async addFromLeader(): Promise<void> {
+    this.#add(await fetchTasksFromMaster(await getMesosLeaderClient(this.#ctx)))
+  }
+
+  /** Returns false if the agent does not answer. */
+  async addFromAgent({ node }: PlannedAgent): Promise<boolean> {
+    const reply = await fetchTasksFromAgent(createNodeServiceHttpClient(this.#ctx, node, 'agent')).catch(
+      () => undefined,
+    )
+    if (!reply) {
+      this.#unansweredNodes.add(node)
+      return false
     }
+
+    this.#add(reply.tasks.map(task => markLostInRecovery(task, reply.startedAtSeconds)))
+    return true
   }
-  const addFromLeader = async (): Promise<void> => addTasks(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
-  const addFromAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
-    const agentReply = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    addTasks(agentReply?.tasks.map(task => markLostInRecovery(task, agentReply.startedAtSeconds)) ?? [])
-    if (!agentReply) unanswered.add(node)
-    return agentReply !== undefined
+
+  listTasks(): readonly TaskOnAgent[] {
+    return this.#agents.flatMap(agent => {
+      const tasks = this.#tasksByAgentId.get(agent.id)?.values() ?? []
+      return [...tasks].map(task => ({ task, agent }))
+    })
   }
-  const listIncompleteAgents = () => agents.filter(agent => listMissing(agent, tasksByAgentId.get(agent.id)).length > 0)
-  const [firstAgent, ...remainingAgents] = agents
-  if (firstAgent && remainingAgents.length === 0) {
-    if (!(await addFromAgent(firstAgent)) || listIncompleteAgents().length > 0) await addFromLeader()
-  } else {
-    await addFromLeader()
-    await mapParallel(listIncompleteAgents(), maxParallelNodes, addFromAgent)
+
+  /** Returns the agent's planned tasks that have no record. */
+  listMissingIds({ id: agentId, running }: PlannedAgent): readonly string[] {
+    const knownTasks = this.#tasksByAgentId.get(agentId)
+    return running.flatMap(({ framework, ids }) => ids.filter(id => !knownTasks?.has(`${framework}/${id}`)))
   }
-  return {
-    tasksByAgentId,
-    silentNodes: listIncompleteAgents().flatMap(({ node }) => (unanswered.has(node) ? node : [])),
+
+  listIncompleteAgents(): readonly PlannedAgent[] {
+    return this.#agents.filter(agent => this.listMissingIds(agent).length > 0)
+  }
+
+  /** Returns the agents that did not answer, and have a planned task without a record. Nobody can tell how that task is. */
+  listSilentNodes(): readonly NodeName[] {
+    return this.listIncompleteAgents()
+      .map(({ node }) => node)
+      .filter(node => this.#unansweredNodes.has(node))
+  }
+
+  #add(taskRecords: readonly TaskRecord[]): void {
+    for (const [agentId, agentTasks] of Map.groupBy(taskRecords, task => task.agentId)) {
+      const newEntries = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
+      const earlierEntries = this.#tasksByAgentId.get(agentId) ?? []
+      this.#tasksByAgentId.set(agentId, new Map([...newEntries, ...earlierEntries]))
+    }
   }
 }
 
