@@ -5,7 +5,7 @@ import type { NodeName } from '../types.ts'
 import { type CrashRules, followCrashesOfApp } from './app-crashes.ts'
 import { getServiceName, type ServicesView } from './may-go-down.ts'
 import { countSpare, type Service } from './services.ts'
-import { getServiceKey, listCrashingServices, type SeenTask } from './task-ledger.ts'
+import { getServiceKey, listCrashingServices, type MissingTask, type SeenTask } from './task-ledger.ts'
 
 export type RecordRules = CrashRules
 
@@ -15,96 +15,152 @@ interface Look extends ServicesView {
   readonly absentNodes: ReadonlySet<NodeName>
 }
 
-/** A task that was killed before that may be the work of an earlier run. */
+/** A task that was killed longer ago than this may be the work of an earlier run. */
 const justNowSeconds = 60
 
-/** So many instances have served since the last look, of so many. */
+/** A lack of instances since the last look. */
 interface Dip {
   readonly lowest: readonly [serving: number, of: number]
   /** The run has taken more than the service can spare, which takes an acceptance. */
   readonly isOutage: boolean
 }
 
+type TasksByKey = ReadonlyMap<string, readonly SeenTask[]>
+
+/** Returns the records as of this look. */
 export function followServices(before: RunMemory, look: Look, rules: RecordRules): RunMemory['services'] {
-  const records = new Map(before.services)
-  const update = (key: string, fields: Partial<ServiceRecord>): void => {
-    const service = look.services.get(key)
-    const record = service && { name: getServiceName(service), ...records.get(key), ...fields }
-    if (record && JSON.stringify(record) !== JSON.stringify(records.get(key))) records.set(key, record)
-  }
+  const book = new RecordBook(before.services, look.services)
   const tasksByKey = Map.groupBy(look.tasks, getServiceKey)
+  const dips = findDips(before, look, tasksByKey, rules)
 
-  // An outage lasts until nothing of the service is missing.
-  const outages = new Set(look.missing.map(getServiceKey).filter(key => before.services.get(key)?.isOut))
-  for (const [key, { lowest, isOutage }] of findDips(before, look, tasksByKey, rules)) {
-    if (lowest[0] < (records.get(key)?.lowest?.[0] ?? lowest[1])) update(key, { lowest })
-    if (isOutage) outages.add(key)
+  recordLowestCounts(book, dips)
+  recordOutages(book, before, look, dips)
+  recordCrashes(book, look, tasksByKey, rules)
+  return book.records
+}
+
+class RecordBook {
+  readonly records: Map<string, ServiceRecord>
+  readonly #services: Look['services']
+
+  constructor(before: RunMemory['services'], services: Look['services']) {
+    this.records = new Map(before)
+    this.#services = services
   }
-  for (const key of outages) update(key, { isOut: true })
-  for (const [key, { isOut }] of records)
-    if (isOut && !outages.has(key)) update(key, { isOut: false, outUntil: look.now })
 
-  // An app may crash because it needs a service that is out.
-  const outUntilByKey = [...records].flatMap(([key, { isOut, outUntil }]) =>
-    isOut || outUntil ? { key, until: isOut ? Number.POSITIVE_INFINITY : (outUntil ?? 0) } : [],
-  )
+  /** Skips a service that is gone. A record that stays the same keeps its identity, by which the journal finds changes. */
+  update(key: string, fields: Partial<ServiceRecord>): void {
+    const service = this.#services.get(key)
+    if (!service) return
+
+    const old = this.records.get(key)
+    const record = { name: getServiceName(service), ...old, ...fields }
+    if (JSON.stringify(record) !== JSON.stringify(old)) this.records.set(key, record)
+  }
+}
+
+function recordLowestCounts(book: RecordBook, dips: ReadonlyMap<string, Dip>): void {
+  for (const [key, { lowest }] of dips) {
+    const [servingCount, fullCount] = lowest
+    const lowestSoFar = book.records.get(key)?.lowest?.[0] ?? fullCount
+    if (servingCount < lowestSoFar) book.update(key, { lowest })
+  }
+}
+
+/** An outage begins with a dip that the service can't spare, and lasts until nothing of the service is missing. */
+function recordOutages(book: RecordBook, before: RunMemory, look: Look, dips: ReadonlyMap<string, Dip>): void {
+  const outages = new Set(look.missing.map(getServiceKey).filter(key => before.services.get(key)?.isOut))
+  for (const [key, { isOutage }] of dips) if (isOutage) outages.add(key)
+
+  for (const key of outages) book.update(key, { isOut: true })
+  for (const [key, { isOut }] of book.records)
+    if (isOut && !outages.has(key)) book.update(key, { isOut: false, outUntil: look.now })
+}
+
+/** An app may crash because it needs a service that is out. So a task is excused if it started before any other service was back. */
+function recordCrashes(book: RecordBook, look: Look, tasksByKey: TasksByKey, rules: RecordRules): void {
+  const outageEnds: { key: string; until: number }[] = []
+  for (const [key, { isOut, outUntil }] of book.records) {
+    if (isOut) outageEnds.push({ key, until: Number.POSITIVE_INFINITY })
+    else if (outUntil) outageEnds.push({ key, until: outUntil })
+  }
+
   for (const [key, service] of look.services) {
     if (service.kind === 'framework' || service.isIgnored) continue
-    const excusedUntil = Math.max(0, ...outUntilByKey.map(other => (other.key === key ? 0 : other.until)))
+    const excusedUntil = Math.max(0, ...outageEnds.filter(other => other.key !== key).map(({ until }) => until))
     const app = { service, tasks: tasksByKey.get(key) ?? [], now: look.now, excusedUntil }
-    const fields = followCrashesOfApp(records.get(key), app, rules)
-    if (fields) update(key, fields)
+    const fields = followCrashesOfApp(book.records.get(key), app, rules)
+    if (fields) book.update(key, fields)
   }
-  return records
 }
 
 /** Returns the services that have lacked instances since the last look. */
-function findDips(
-  before: RunMemory,
-  { now, ledger, missing, services, absentNodes }: Look,
-  tasksByKey: ReadonlyMap<string, readonly SeenTask[]>,
-  { getStage }: RecordRules,
-): ReadonlyMap<string, Dip> {
-  const isWorkedOn = ({ node, isDue }: Pick<WatchedTask, 'node' | 'isDue'>): boolean =>
-    isDue === true || getStage(node) === 'working'
-  const listTasksOf = (task: WatchedTask) => tasksByKey.get(getServiceKey(task)) ?? []
-
-  // A task that still runs may only be cut off from Mesos, or wait for a new leader's health check.
-  const isAway = (task: WatchedTask & { readonly name: string }): boolean => {
-    const own = listTasksOf(task).find(({ id, name }) => (task.id ? id === task.id : name === task.name))
-    if (own?.outcome === 'running') return own.isEnding === true
-    // A new leader lists the tasks of an agent only once that has registered again.
-    if (!own && absentNodes.has(task.node) && !task.isDue) return false
-    return isWorkedOn(task) || !wasDeployedAway(own, services.get(getServiceKey(task)))
-  }
-  const ended = missing.filter(task => (task.isApp || task.mustReturn) && isAway(task))
-
-  const replaced = listReplaced(before, ledger).filter(task => isWorkedOn(task) || hasFailed(task, listTasksOf(task)))
+function findDips(before: RunMemory, look: Look, tasksByKey: TasksByKey, rules: RecordRules): ReadonlyMap<string, Dip> {
+  const { ledger, services } = look
+  const crashing = listCrashingServices(ledger)
+  const lacks = Map.groupBy(listLackingTasks(before, look, tasksByKey, rules), getServiceKey)
+  // Most looks find no lack, and then need not group a large ledger.
+  const watched = Map.groupBy(lacks.size > 0 ? ledger.tasks.values() : [], getServiceKey)
 
   const dips = new Map<string, Dip>()
-  const crashing = listCrashingServices(ledger)
-  const lacks = Map.groupBy([...ended, ...replaced], getServiceKey)
-  const watched = Map.groupBy(lacks.size > 0 ? ledger.tasks.values() : [], getServiceKey)
   for (const [key, lacking] of lacks) {
     const service = services.get(key)
     const size = watched.get(key)?.length ?? 0
     if (!service || service.isBatch || size === 0) continue
+
+    const takenByRunCount = lacking.filter(task => isWorkedOn(task, rules)).length
     dips.set(key, {
       lowest: [Math.max(0, size - lacking.length), service.kind === 'framework' ? size : service.wantedCount],
-      isOutage: lacking.filter(isWorkedOn).length > countSpare(service, size) && !crashing.has(key),
+      isOutage: takenByRunCount > countSpare(service, size) && !crashing.has(key),
     })
   }
 
   // The ledger does not have the young tasks of an app that has crashed, but a drain ends them too.
   for (const key of crashing) {
     const service = services.get(key)
-    const isJustKilled = ({ outcome, changedAt }: SeenTask) => outcome === 'killed' && now - changedAt < justNowSeconds
-    const wasDrained = tasksByKey.get(key)?.some(task => isJustKilled(task) && isWorkedOn(task))
-    if (!service || service.kind === 'framework' || service.isIgnored || !wasDrained || dips.has(key)) continue
-    dips.set(key, { lowest: [countMayServe(service), service.wantedCount], isOutage: false })
+    if (!service || service.kind === 'framework' || service.isIgnored || dips.has(key)) continue
+
+    const wasDrained = tasksByKey.get(key)?.some(task => wasJustKilled(task, look.now) && isWorkedOn(task, rules))
+    if (wasDrained) dips.set(key, { lowest: [countMayServe(service), service.wantedCount], isOutage: false })
   }
   return dips
 }
+
+/** Returns the tasks that are away now, and those that failed or were ended by the run, and have a successor already. */
+function listLackingTasks(
+  before: RunMemory,
+  look: Look,
+  tasksByKey: TasksByKey,
+  rules: RecordRules,
+): readonly WatchedTask[] {
+  const listTasksOf = (task: WatchedTask) => tasksByKey.get(getServiceKey(task)) ?? []
+
+  const away = look.missing
+    .filter(task => task.isApp || task.mustReturn)
+    .filter(task => isAway(task, listTasksOf(task), look, rules))
+  const replaced = listReplaced(before, look.ledger).filter(
+    task => isWorkedOn(task, rules) || hasFailed(task, listTasksOf(task)),
+  )
+  return [...away, ...replaced]
+}
+
+/** True if a task that the ledger misses has really stopped serving, other than by a deployment. */
+function isAway(task: MissingTask, tasksOfService: readonly SeenTask[], look: Look, rules: RecordRules): boolean {
+  const own = tasksOfService.find(({ id, name }) => (task.id ? id === task.id : name === task.name))
+  // A task that still runs may only be cut off from Mesos, or wait for a new leader's health check.
+  if (own?.outcome === 'running') return own.isEnding === true
+  // A new leader lists the tasks of an agent only once that has registered again.
+  if (!own && look.absentNodes.has(task.node) && !task.isDue) return false
+  if (isWorkedOn(task, rules)) return true
+  return !wasDeployedAway(own, look.services.get(getServiceKey(task)))
+}
+
+/** True if the run was about to end this task, or is working on its agent. */
+const isWorkedOn = ({ node, isDue }: Pick<WatchedTask, 'node' | 'isDue'>, { getStage }: RecordRules): boolean =>
+  isDue === true || getStage(node) === 'working'
+
+const wasJustKilled = ({ outcome, changedAt }: SeenTask, now: number): boolean =>
+  outcome === 'killed' && now - changedAt < justNowSeconds
 
 /** Returns the tasks that have ended and got a successor between two looks. An override or a scaling drops one without. */
 function listReplaced(before: RunMemory, after: RunMemory): readonly WatchedTask[] {
