@@ -87,7 +87,10 @@ function isNewerThanPlan({ service: { name, version = '' } }: SeenApp, { planned
   return planned.version !== undefined && planned.version !== version
 }
 
-/** A version is named after the time of its deployment. For the plan's own version, this returns 0, so that all tasks count. */
+/**
+ * A version is named after the time of its deployment. For the plan's own version, this returns 0, so that all tasks
+ * count.
+ */
 function getDeploymentSeconds(app: SeenApp, rules: CrashRules): number {
   if (!isNewerThanPlan(app, rules)) return 0
   return Date.parse(app.service.version ?? '') / 1000 || 0
@@ -118,7 +121,10 @@ function sortCrashes(fresh: readonly SeenTask[], app: SeenApp, rules: CrashRules
 
 const isOnUntouchedAgent = ({ node }: SeenTask, rules: CrashRules): boolean => rules.getStage(node) === 'untouched'
 
-/** Adds the fresh crashes to a new version's trial. The version runs well once a task has served long enough on an untouched agent. */
+/**
+ * Adds the fresh crashes to a new version's trial. The version runs well once a task has served long enough on an
+ * untouched agent.
+ */
 function advanceTrial(trial: VersionTrial, crashes: SortedCrashes, app: SeenApp, rules: CrashRules): VersionTrial {
   const onFinished = trial.onFinished + crashes.onFinished.length
   const onUntouched = trial.onUntouched + crashes.onUntouched.length

@@ -107,7 +107,10 @@ interface ServiceStanding {
   readonly ledger: RunMemory
 }
 
-/** Returns the function that judges a turn. The services are indexed once, so that a turn costs only as much as runs on its agents. */
+/**
+ * Returns the function that judges a turn. The services are indexed once, so that a turn costs only as much as runs
+ * on its agents.
+ */
 export function createTurnJudge({ services, ledger, missing }: ServicesView): (turn: Turn) => readonly Impact[] {
   const missingByKey = Map.groupBy(missing, getServiceKey)
   const crashing = listCrashingServices(ledger)
@@ -176,7 +179,8 @@ function isCounted({ mayServe, names }: Instance, { service, hasCrashed, ledger 
   if (!mayServe) return false
   if (!hasCrashed) return true
 
-  // After a crash, a task that is too young for the ledger may be about to end anyway. With volumes, it still makes a quorum.
+  // After a crash, a task that is too young for the ledger may be about to end anyway. With volumes, it still
+  // makes a quorum.
   const mayMakeQuorum = service.holds !== undefined && service.wantedCount > 1
   return mayMakeQuorum || names.some(name => ledger.tasks.has(name))
 }

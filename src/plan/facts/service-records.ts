@@ -77,7 +77,10 @@ function recordOutages(book: RecordBook, before: RunMemory, look: Look, dips: Re
     if (isOut && !outages.has(key)) book.update(key, { isOut: false, outUntil: look.now })
 }
 
-/** An app may crash because it needs a service that is out. So a task is excused if it started before any other service was back. */
+/**
+ * An app may crash because it needs a service that is out. So a task is excused if it started before the last outage
+ * of another service ended.
+ */
 function recordCrashes(book: RecordBook, look: Look, tasksByKey: TasksByKey, rules: RecordRules): void {
   const outageEnds: { key: string; until: number }[] = []
   for (const [key, { isOut, outUntil }] of book.records) {

@@ -120,7 +120,10 @@ function passWithCounts(taskOutcomes: readonly string[]): CheckVerdict {
   return passVerdict(observed, expected, taskOutcomes.includes('lost') ? `tasks: ${observed}` : undefined)
 }
 
-/** Returns the lost tasks of apps that the run is not to blame for: they never ran, are not wanted, or were young and unstable. */
+/**
+ * Returns the lost tasks of apps that the run is not to blame for: they never ran, are not wanted, or were young and
+ * unstable.
+ */
 async function listExcused(
   ctx: ClusterContext,
   run: GateRunInfo,

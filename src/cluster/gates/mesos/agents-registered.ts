@@ -132,7 +132,10 @@ function listExpectedNames(
   return allNames.filter(name => !deactivatedNames.has(name) && !isDroppedOrHeld(name, run))
 }
 
-/** Names each absent agent by the most that is known of it: Mesos refuses it, it is unreachable, or it is just not active. */
+/**
+ * Names each absent agent by the most that is known of it: Mesos refuses it, it is unreachable, or it is just not
+ * active.
+ */
 async function failForAbsentAgents(ctx: ClusterContext, roll: Roll): Promise<CheckVerdict> {
   const { inactiveNames, lost, unidentifiedLostCount } = roll
   const [refused, lostFix] = await Promise.all([findRefusedAgents(ctx, inactiveNames), suggestLostAgentFix(ctx, lost)])

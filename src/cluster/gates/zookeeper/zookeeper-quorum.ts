@@ -97,7 +97,10 @@ function describeWholeQuorum(ctx: ClusterContext, masters: readonly NodeName[]):
   return `one leader and ${voterCount - 1} followers`
 }
 
-/** A server may run standalone only if it is the only one asked, and is not meant to have peers. Returns undefined if all is so. */
+/**
+ * Names the servers that wrongly run standalone, if any. That mode is right only for a server that is the only one
+ * asked, and is not meant to have peers.
+ */
 function describeServersApart(ctx: ClusterContext, answers: readonly ServerAnswer[]): string | undefined {
   const names = answers.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (names.length === 0) return undefined
