@@ -154,6 +154,7 @@ const getAdminPort = (server: ServerFacts): number => Number(server.getSetting('
 const describeAdminServerLoss = ({ server, to }: VersionStep): string =>
   `${to} would close the AdminServer on port ${getAdminPort(server)}`
 
+/** With these releases, FIPS mode ends logins that use DIGEST-MD5. */
 const losesDigestMd5 = ({ server, crosses }: VersionStep): boolean =>
   server.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(crosses)
 

@@ -162,7 +162,7 @@ async function suggestQuorumFix(ctx: ClusterContext, out: readonly ServerAnswer[
   return await suggestZookeeperFix(ctx, down)
 }
 
-/** Passes if Exhibitor lists exactly these masters as serving, with one leader, and rolls out no configuration. */
+/** Passes if Exhibitor lists one serving server for each master, with one leader, and rolls out no configuration. */
 export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMasters, except }, ctx) => {
   const masters = allMasters.filter(master => master !== except)
   const expected = `${masters.length} of ${masters.length} serving, one leader`
@@ -187,6 +187,7 @@ export const allServingCheck: GateCheck<'all-serving'> = async ({ masters: allMa
   const leaderCount = allServers.filter(({ isLeader }) => isLeader).length
   const servingText = `${servers.length - notServing.length} of ${masters.length} serving`
   if (notServing.length === 0 && servers.length === masters.length && leaderCount === 1) {
+    // Exhibitor shows its configuration only to those who have its password.
     const passwordNote = isRollingConfig === undefined ? ' (password set: status only)' : ''
     return passVerdict(`${servingText}${passwordNote}`, expected)
   }
