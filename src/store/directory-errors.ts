@@ -1,6 +1,6 @@
 // Explains file system errors of a directory store.
 
-import { hasErrorCode } from '../base/errors.ts'
+import { hasErrorCode, unwrapSuppressed } from '../base/errors.ts'
 import { shellQuoteIfNeeded } from '../base/text/shell-quote.ts'
 import { suggest } from '../base/text/suggestion.ts'
 import { StoreError } from './store.ts'
@@ -13,9 +13,10 @@ import { StoreError } from './store.ts'
 export function directoryStoreError(
   storePath: string,
   operation: string,
-  error: unknown,
+  thrown: unknown,
   isReadingObject = false,
 ): StoreError {
+  const error = unwrapSuppressed(thrown)
   if (error instanceof StoreError) return error
   const cause = error
   const quotedPath = shellQuoteIfNeeded(storePath)

@@ -14,3 +14,11 @@ test('the suggested mkdir makes exactly the missing directory', () => {
 
   expect(readdirSync(cwd)).toEqual([name])
 })
+
+test('the cause is named if both a write and the close after it fail', () => {
+  const closeError = Object.assign(new Error('read-only'), { code: 'EROFS' })
+
+  const { message } = directoryStoreError('/srv', "can't finish a", new SuppressedError(closeError, new Error('write')))
+
+  expect(message).toContain('not allowed (EROFS)')
+})

@@ -34,7 +34,7 @@ export async function* streamMemberDataFile(
   name: string,
 ): AsyncGenerator<Uint8Array> {
   yield* await host.stream(printScript, {
-    purpose: "copying a file of ZooKeeper's",
+    purpose: "reading a file of ZooKeeper's",
     runAs: server,
     variables: getDataFolderVariables(server),
     args: [name],
