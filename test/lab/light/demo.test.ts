@@ -20,7 +20,7 @@ test('the demo of ZooKeeper tells its story in the light lab', unless(lightLabUn
   const { exit, stdout, stderr } = await command(demo, { seconds: 180 })
 
   expect(exit, stdout + stderr).toBe(0)
-  expect(stdout).toMatch(/versions now: +3.9.5, 3.9.5, 3.9.5\n.*changes of the leader: +1\n/s)
+  expect(stdout).toMatch(/versions now: +3.10.0, 3.10.0, 3.10.0\n.*changes of the leader: +1\n/s)
   expect(stdout).toMatch(/Created \/load\/queue\/item-0*[1-9]/)
   expect((await command(['pgrep', '--full', dir], { seconds: 10 })).stdout).toBe('')
 })
