@@ -313,11 +313,16 @@ function renderMethod(result: Result): string {
   const targets = listTargets(result)
   const missed = targets.filter(({ met }) => !met)
   const benches = listNames(new Set(missed.map(({ bench }) => bench)))
+  const runRows = result.runs.map(({ benches: measured, commit, date, machine }) => [
+    listNames(measured),
+    commit,
+    date,
+    `${machine.cores} cores (${machine.cpu})`,
+    machine.node,
+    String(machine.loadBefore[0]),
+  ])
   return [
-    ...result.runs.map(
-      ({ benches: measured, commit, date, machine }) =>
-        `${result.runs.length > 1 ? `For ${listNames(measured)}, commit` : 'Commit'} ${commit} was measured on ${date}, on ${machine.cores} cores (${machine.cpu}) with Node ${machine.node}. The load average at the start was ${machine.loadBefore[0]}.`,
-    ),
+    renderTable(['benches', 'commit', 'date', 'machine', 'Node', 'load at the start'], runRows),
     `dcosctl **misses ${missed.length} of its ${targets.length} targets**${benches && `, in ${benches}`}.`,
   ].join('\n\n')
 }
