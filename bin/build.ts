@@ -36,11 +36,11 @@ const groups = [
   { name: 'aws-sdk', test: /node_modules\/@(aws-sdk|smithy)\//, priority: 3 },
   { name: 'config', test: /node_modules\/(zod|yaml)\/|\/src\/cluster\/config\/load/, priority: 2 },
   // Each of these is the modules that it names, and what they import but the groups above lack.
-  { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|argument|table|progress\/command-waits))/, priority: 1.4 },
+  { name: 'base', test: /\/src\/(base\/|cli\/(run-flags|progress\/command-waits))/, priority: 1.4 },
   { name: 'inspect', test: /\/src\/backup\/inspect\/zookeeper\.ts/, priority: 1.3 },
   {
     name: 'cluster',
-    test: /\/src\/(cluster\/(open|config\/proxy-options)\.ts|entry\/list-backups\.ts|clients\/http\/(?!tunnel)|store\/directory\.ts)/,
+    test: /\/src\/(cluster\/config\/proxy-options\.ts|entry\/list-backups\.ts|clients\/http\/(?!tunnel)|store\/directory\.ts)/,
     priority: 1.2,
   },
   // Without this group, `status` and `check` would load all runbooks.
