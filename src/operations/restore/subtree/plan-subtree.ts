@@ -3,9 +3,8 @@
 import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
-import { DcosctlError, errorMessage, refusedError, usageError } from '../../../base/errors.ts'
+import { DcosctlError, errorMessage, refusedError } from '../../../base/errors.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
-import { isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import { getChroot } from '../../../cluster/config/connect.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
@@ -22,7 +21,6 @@ import { findPathWithoutChroot } from '../../../formats/zookeeper/chroot.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
-import { pathToByteString } from '../../../formats/zookeeper/znode-path.ts'
 import type { PinnedBackupObject } from '../../../plan/actions/backup.ts'
 import type { SubtreeRestore } from '../../../plan/actions/restore.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -37,9 +35,8 @@ import type { ApplicationOptions } from '../applications/application.ts'
 import { askAndAssessApplications } from '../applications/ask-servers.ts'
 import { type ApplicationsAssessment, addApplicationNotes, type ZookeeperRestoreFacts } from '../applications/assess.ts'
 import { dcosInstallations, warnOfDcosServices } from '../applications/index.ts'
-import { refuseMesosLogMembers } from '../applications/mesos.ts'
 import { loadApplicationOptions } from '../applications/options.ts'
-import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
+import type { RestoreOptions } from '../options.ts'
 import { assessSchedulers, type SchedulerAssessment } from '../schedulers/assess-path.ts'
 import { describeAppRestore, planAppSelection, selectApp } from '../schedulers/select-app.ts'
 import { isStateJustBeforeDeletion } from '../undelete/search-logs.ts'
@@ -47,6 +44,7 @@ import { addVolumeNotes } from '../volumes/decide.ts'
 import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import type { SubtreeDiff } from './compare.ts'
 import { SubtreePlanComparer } from './compare-for-plan.ts'
+import { parseSubtreePaths } from './parse-paths.ts'
 import {
   describeExceededQuotas,
   noteUnreadableZnodes,
@@ -68,24 +66,6 @@ interface SubtreeOrigin extends Pick<SubtreeRestore, 'source' | 'at' | 'deletion
   /** True if the state is known to be that of the moment before the znodes were deleted. */
   readonly bringsBackAll?: boolean
   readonly notes?: readonly Note[]
-}
-
-/**
- * Returns the paths of `--only` and `--into`.
- * @throws DcosctlError USAGE; REFUSED for a path that is never restored
- */
-export function parseSubtreePaths(
-  ctx: ClusterContext,
-  options: RestoreOptions,
-  sourceChroot = getChroot(ctx.file),
-): Pick<SubtreeRestore, 'path' | 'into'> {
-  const { scope } = options
-  if (scope.kind !== 'path') throw new TypeError(`asked to plan ${scope.kind}`)
-  rejectInapplicableRestoreOptions(options, ['node'])
-  const path = validateZnodePath('--only path:', scope.path)
-  const into = options.into === undefined ? path : validateZnodePath('--into ', options.into)
-  refuseProtectedPaths(path, into, sourceChroot, getChroot(ctx.file))
-  return { path, into }
 }
 
 /**
@@ -364,30 +344,6 @@ export async function readBackedUpSchedulerZnodes(ctx: ClusterContext, manifest:
 
 const formatDisagreementNote = (memberComparison: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}. This plan compares with ${memberComparison.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
-
-/**
- * Validates a znode path, and returns it without a trailing slash. Rejects the common mistakes among those that
- * apache/zookeeper PathUtils.validatePath refuses.
- */
-function validateZnodePath(flagText: string, path: string): string {
-  const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
-  const segments = trimmed.split('/').slice(1)
-  const isInvalidPath =
-    !trimmed.startsWith('/') || (trimmed !== '/' && segments.some(name => name === '' || name === '.' || name === '..'))
-  if (!isInvalidPath) return trimmed
-  throw usageError(`${flagText}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
-}
-
-function refuseProtectedPaths(sourcePath: string, targetPath: string, ...sourceTargetChroots: readonly string[]): void {
-  for (const [sideIndex, checkedPath] of [sourcePath, targetPath].entries()) {
-    const znodeKey = pathToByteString(checkedPath)
-    refuseMesosLogMembers(checkedPath)
-    if (checkedPath !== '/' && !isRestorablePath(znodeKey, sourceTargetChroots[sideIndex]))
-      throw refusedError(
-        `${checkedPath} is ${checkedPath.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
-      )
-  }
-}
 
 export async function findZookeeperObject(
   ctx: ClusterContext,
