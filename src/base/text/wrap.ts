@@ -33,6 +33,10 @@ export function wrapWithoutBreakingCommand(line: Suggestion, columns = defaultWr
 export const wrapReportLine = (line: Suggestion): readonly string[] =>
   typeof line === 'string' ? wrapText(line, defaultWrapColumns, '  ') : wrapWithoutBreakingCommand(line)
 
+/** Like `wrapReportLine`, but the further lines of a sentence are not indented. */
+export const wrapProse = (line: Suggestion): readonly string[] =>
+  typeof line === 'string' ? wrapText(line, defaultWrapColumns) : wrapWithoutBreakingCommand(line)
+
 /** Formats suggestions as the bullet list that follows `Try this:`. */
 export const formatBulletPoints = (
   suggestions: readonly Suggestion[],

@@ -5,7 +5,7 @@ import { listDisplayedEvents } from '../../engine/journal.ts'
 import { readJournal } from '../../engine/journal-file.ts'
 import { findLatestRun, getRunsFolder } from '../../engine/runs.ts'
 import { type LoadedRun, loadRun } from '../find-run.ts'
-import { getRunStatusLabel } from './format-run.ts'
+import { getRunStatusLabel } from './show-runs.ts'
 
 /**
  * Returns the named run, or else the latest run that can pause, such as an upgrade or restore. Backups never pause.

@@ -2,7 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { listUnapproved } from '../../../src/plan/expected-plan.ts'
-import { buildRunReport, formatRunDetails } from '../../../src/runs/reports/format-run.ts'
+import { buildRunReport } from '../../../src/runs/reports/format-run.ts'
+import { formatRunDetails } from '../../../src/runs/reports/show-runs.ts'
 import { getRolloutStrategy } from '../../../src/runs/rollout/strategy.ts'
 import { withConsent } from '../../utils/consent.ts'
 import { fakeRun } from '../../utils/fake-run.ts'
